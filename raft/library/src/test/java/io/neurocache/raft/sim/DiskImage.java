@@ -81,4 +81,51 @@ final class DiskImage {
             firstIndex = upTo + 1;
         }
     }
+
+    /** Returns whether the snapshot or the log has this entry. */
+    boolean holds(long index, long term) {
+        return index <= snapshot.lastIncludedIndex() || (index <= lastIndex && term(index) == term);
+    }
+
+    /** Returns the index of the first damaged record, or -1. */
+    long firstBad() {
+        for (long index = firstIndex; index <= lastIndex; index++) {
+            if (bad[(int) index]) {
+                return index;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the index of the last damaged record, or 0. */
+    long lastBad() {
+        long last = lastIndex;
+        while (last >= firstIndex && !bad[(int) last]) {
+            last--;
+        }
+        return last >= firstIndex ? last : 0;
+    }
+
+    /** Returns whether a valid record of a later write follows this one. */
+    boolean isFollowedByLaterWrite(long damaged) {
+        for (long index = damaged + 1; index <= lastIndex; index++) {
+            int at = (int) index;
+            if (!bad[at] && writes[at] > writes[(int) damaged]) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the hard state for a repair, which remembers how far the log went. */
+    HardState repairingState() {
+        HardState state =
+                hardState.repairing(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+        for (long index = firstIndex; index <= lastIndex; index++) {
+            if (!bad[(int) index] || index == sealedIndex) {
+                state = state.repairing(index, term(index));
+            }
+        }
+        return state;
+    }
 }

@@ -115,13 +115,13 @@ enum PlantedBug {
             200,
             edit(
                     "sim/SimStorage.java",
-                    "if (bad <= image.sealedIndex || isFollowedByLaterWrite(image, bad)) {",
+                    "if (bad <= image.sealedIndex || image.isFollowedByLaterWrite(bad)) {",
                     "if (bad > 0) {")),
     CORRUPTION_TAKEN_FOR_A_TORN_TAIL(
             500,
             edit(
                     "sim/SimStorage.java",
-                    "if (bad <= image.sealedIndex || isFollowedByLaterWrite(image, bad)) {",
+                    "if (bad <= image.sealedIndex || image.isFollowedByLaterWrite(bad)) {",
                     "if (bad < 0) {")),
     DAMAGED_LOG_FORGOTTEN(
             500,

@@ -1,5 +1,8 @@
 package io.neurocache.raft.sim;
 
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.sim.check.LogMirror;
+
 /**
  * Causes crashes, pauses, partitions, clogged paths, clock drift, and disks that are slow, stall or
  * lose data. Single-threaded.
@@ -45,7 +48,7 @@ public final class SeededNemesis implements Nemesis {
         isOver = true;
         cluster.heal();
         int dead = random.chance(300) ? anyone() : 0;
-        if (dead > 0 && !cluster.canLose(dead)) {
+        if (dead > 0 && !canLose(dead)) {
             dead = 0;
         }
         for (int id = 1; id <= plan.maxId(); id++) {
@@ -106,7 +109,7 @@ public final class SeededNemesis implements Nemesis {
                 if (random.chance(300)) {
                     damage(id);
                 } else if (random.chance(400)) {
-                    cluster.fillDisk(id, patience(6));
+                    fillDisk(id, patience(6));
                 } else {
                     cluster.server(id).diskHangsUntilMicros = now + patience(4);
                 }
@@ -129,14 +132,14 @@ public final class SeededNemesis implements Nemesis {
 
     private void damage(int id) {
         SimNode node = cluster.server(id);
-        if (!node.isUp() || (!isReckless && !cluster.canLose(id))) {
+        if (!node.isUp() || (!isReckless && !canLose(id))) {
             return;
         }
         boolean lost =
                 switch (random.nextInt(4)) {
-                    case 0 -> node.storage.flipSnapshotBit();
-                    case 1 -> node.storage.flipBit(random);
-                    default -> node.storage.misdirect(random);
+                    case 0 -> node.storage.faults().flipSnapshotBit();
+                    case 1 -> node.storage.faults().flipBit(random);
+                    default -> node.storage.faults().misdirect(random);
                 };
         if (!lost) {
             return;
@@ -165,5 +168,42 @@ public final class SeededNemesis implements Nemesis {
 
     private long now() {
         return cluster.network.nowMicros();
+    }
+
+    /** Makes the disk of a server full for a time. Entries wait, in order. */
+    private void fillDisk(int id, long micros) {
+        long now = cluster.network.nowMicros();
+        cluster.server(id).diskFullUntilMicros = now + micros;
+        long patience =
+                (long) cluster.plan.config().electionTimeoutTicks() * TimeController.TICK_MICROS;
+        if (micros > patience) {
+            int incarnation = cluster.server(id).seen.incarnation;
+            cluster.network.plan(now + patience, SimNetwork.DISK_STALLED, id, incarnation);
+        }
+        cluster.network.plan(now + micros, SimNetwork.DISK_ROOM, id, 0);
+        if (cluster.isTraced()) {
+            cluster.trace("n" + id + " has a full disk for " + micros + " us");
+        }
+    }
+
+    /**
+     * Returns whether the cluster can do without this server: in the committed and in the latest
+     * configuration of any server, this server and the damaged ones are fewer than half. The latest
+     * one may still be lost. An entry must be committed, as a new cluster needs all servers.
+     */
+    private boolean canLose(int lost) {
+        for (int id = 1; id <= cluster.plan.maxId(); id++) {
+            LogMirror log = cluster.server(id).seen.log;
+            long committed = Math.max(log.baseIndex(), cluster.server(id).seen.commitIndex);
+            if (!canLose(log.configuration(), lost)
+                    || !canLose(log.configurationAt(committed), lost)) {
+                return false;
+            }
+        }
+        return cluster.committed().lastIndex() > 0;
+    }
+
+    private boolean canLose(Configuration members, int lost) {
+        return cluster.canLose(members.voters(), lost) && cluster.canLose(members.outgoing(), lost);
     }
 }

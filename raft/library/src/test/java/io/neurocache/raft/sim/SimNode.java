@@ -195,7 +195,7 @@ final class SimNode {
             ByteString byteString = storage.restore(snapshot);
             machine.restore(byteString);
             lastSnapshotIndex = snapshot.lastIncludedIndex();
-            cluster.compareStates(this);
+            cluster.rules.reachedState(seen, machine.lastApplied(), machine.digest());
             application.restored(id, snapshot, applicationState(byteString));
         }
     }
@@ -273,7 +273,7 @@ final class SimNode {
             Entry entry = entries.get(i);
             cluster.rules.applied(seen, entry);
             long answer = machine.apply(entry);
-            cluster.compareStates(this);
+            cluster.rules.reachedState(seen, machine.lastApplied(), machine.digest());
             application.applied(id, entry);
             if (entry.payload() instanceof Payload.Command(ByteString command)
                     && command.length() == Command.LENGTH) {

@@ -74,8 +74,7 @@ public final class SimStorage implements StableLog, Disk {
     private int batches;
     private int most;
 
-    private SnapshotMeta receiving = SnapshotMeta.NONE;
-    private byte[] received = new byte[0];
+    private SimIncomingSnapshot incoming = new SimIncomingSnapshot();
 
     /** Creates an empty disk for a server with these initial members. */
     public SimStorage() {
@@ -126,14 +125,9 @@ public final class SimStorage implements StableLog, Disk {
     /** Also true for a lost entry, as long as the server must vote as if it still had it. */
     @Override
     public boolean holds(long index, long term) {
-        return holds(durable, index, term)
+        return durable.holds(index, term)
                 || (durable.hardState.isRepairing()
-                        && lost.stream().anyMatch(image -> holds(image, index, term)));
-    }
-
-    private static boolean holds(DiskImage image, long index, long term) {
-        return index <= image.snapshot.lastIncludedIndex()
-                || (index <= image.lastIndex && image.term(index) == term);
+                        && lost.stream().anyMatch(image -> image.holds(index, term)));
     }
 
     @Override
@@ -187,8 +181,7 @@ public final class SimStorage implements StableLog, Disk {
      * @return the bytes of the snapshot
      */
     ByteString restore(SnapshotMeta snapshot) {
-        Check.invariant(receiving.equals(snapshot), "a different snapshot was received");
-        ByteString byteString = ByteString.wrap(received);
+        ByteString byteString = incoming.bytesOf(snapshot);
         view = new DiskImage(snapshot, byteString);
         view.hardState = durable.hardState;
         order(new Job.Restore(snapshot));
@@ -260,7 +253,7 @@ public final class SimStorage implements StableLog, Disk {
         DiskImage image = write.image;
         switch (write.job) {
             case Job.Log log -> perform(log.persist, image, log.persist.entries().size(), false);
-            case Job.Piece piece -> events.add(receive(piece.piece));
+            case Job.Piece piece -> events.add(incoming.write(piece.piece));
             case Job.Restore restore -> {
                 image.hardState = durable.hardState;
                 durable = image;
@@ -298,23 +291,6 @@ public final class SimStorage implements StableLog, Disk {
         }
     }
 
-    private Event receive(Effect.WriteSnapshot piece) {
-        SnapshotMeta meta = piece.snapshot();
-        if (piece.offset() == 0) {
-            receiving = meta;
-            received = new byte[0];
-        }
-        if (!receiving.equals(meta) || received.length != piece.offset()) {
-            long known = receiving.equals(meta) ? received.length : 0;
-            return new Event.SnapshotWritten(meta.lastIncludedIndex(), known);
-        }
-        byte[] data = piece.data().array();
-        byte[] longer = java.util.Arrays.copyOf(received, received.length + data.length);
-        System.arraycopy(data, 0, longer, received.length, data.length);
-        received = longer;
-        return new Event.SnapshotWritten(meta.lastIncludedIndex(), received.length);
-    }
-
     /**
      * Crashes the server. A part of the current write is done, and everything queued is lost, as is
      * a partly received snapshot.
@@ -331,8 +307,7 @@ public final class SimStorage implements StableLog, Disk {
         waiting.clear();
         inBatch = 0;
         batches++;
-        receiving = SnapshotMeta.NONE;
-        received = new byte[0];
+        incoming = new SimIncomingSnapshot();
         isCached = true;
         view = durable;
     }
@@ -360,11 +335,11 @@ public final class SimStorage implements StableLog, Disk {
             restart(SnapshotMeta.NONE, ByteString.EMPTY);
             return Recovery.CORRUPT;
         }
-        long bad = firstBad(image);
+        long bad = image.firstBad();
         if (bad < 0) {
             return Recovery.CLEAN;
         }
-        if (bad <= image.sealedIndex || isFollowedByLaterWrite(image, bad)) {
+        if (bad <= image.sealedIndex || image.isFollowedByLaterWrite(bad)) {
             restart(image.snapshot, image.snapshotBytes);
             return Recovery.CORRUPT;
         }
@@ -375,28 +350,25 @@ public final class SimStorage implements StableLog, Disk {
     /** Restarts the log after a snapshot, and remembers how far it went. */
     private void restart(SnapshotMeta snapshot, ByteString snapshotBytes) {
         DiskImage old = durable;
-        HardState hardState =
-                old.hardState.repairing(
-                        old.snapshot.lastIncludedIndex(), old.snapshot.lastIncludedTerm());
-        for (long index = old.firstIndex; index <= old.lastIndex; index++) {
-            if (!old.bad[(int) index] || index == old.sealedIndex) {
-                hardState = hardState.repairing(index, old.term(index));
-            }
-        }
         lost.add(old);
         durable = new DiskImage(snapshot, snapshotBytes);
-        durable.hardState = hardState;
+        durable.hardState = old.repairingState();
         view = durable;
     }
 
     /** Returns whether damaged data has not been repaired or replaced yet. */
     boolean isDamaged() {
-        return durable.hardState.isRepairing() || durable.isSnapshotBad || firstBad(durable) >= 0;
+        return durable.hardState.isRepairing() || durable.isSnapshotBad || durable.firstBad() >= 0;
     }
 
     /** Returns whether the snapshot is damaged. */
     boolean isSnapshotDamaged() {
         return view.isSnapshotBad;
+    }
+
+    /** Returns the ways to damage the disk in its current state. */
+    DiskFaults faults() {
+        return new DiskFaults(durable, waiting.isEmpty());
     }
 
     /** From now on, the running server sees damaged records. */
@@ -406,95 +378,7 @@ public final class SimStorage implements StableLog, Disk {
 
     /** Returns the index of the last damaged record, or 0. */
     long lastDamaged() {
-        long last = durable.lastIndex;
-        while (last >= durable.firstIndex && !durable.bad[(int) last]) {
-            last--;
-        }
-        return last >= durable.firstIndex ? last : 0;
-    }
-
-    private static long firstBad(DiskImage image) {
-        for (long index = image.firstIndex; index <= image.lastIndex; index++) {
-            if (image.bad[(int) index]) {
-                return index;
-            }
-        }
-        return -1;
-    }
-
-    private static boolean isFollowedByLaterWrite(DiskImage image, long bad) {
-        for (long index = bad + 1; index <= image.lastIndex; index++) {
-            int at = (int) index;
-            if (!image.bad[at] && image.writes[at] > image.writes[(int) bad]) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Flips a bit in the snapshot.
-     *
-     * @return false if there is none
-     */
-    boolean flipSnapshotBit() {
-        durable.isSnapshotBad |= durable.snapshot.lastIncludedIndex() > 0;
-        return durable.isSnapshotBad;
-    }
-
-    /**
-     * Flips a bit in a synced record.
-     *
-     * @return false if there is none, or only those of the last write
-     */
-    boolean flipBit(SimRandom random) {
-        DiskImage image = durable;
-        long last = lastSealed(image);
-        if (last < image.firstIndex) {
-            return false;
-        }
-        image.bad[random.between((int) image.firstIndex, (int) last)] = true;
-        return true;
-    }
-
-    /**
-     * Simulates a misdirected write: the record that it hit is lost, and its own place stays empty.
-     * The server does not notice.
-     *
-     * @return false if there are no two records, or only those of the last write
-     */
-    boolean misdirect(SimRandom random) {
-        DiskImage image = durable;
-        long last = lastSealed(image);
-        if (last <= image.firstIndex) {
-            return false;
-        }
-        int meant = random.between((int) image.firstIndex + 1, (int) last);
-        int hit = random.between((int) image.firstIndex, meant - 1);
-        image.bad[meant] = true;
-        image.bad[hit] = true;
-        return true;
-    }
-
-    /** Seals the log if it is idle. Returns the last record that no crash can have torn. */
-    private long lastSealed(DiskImage image) {
-        if (!waiting.isEmpty()) {
-            return lastBeforeTheLastWrite(image);
-        }
-        image.sealedIndex = image.lastIndex;
-        return image.lastIndex;
-    }
-
-    private static long lastBeforeTheLastWrite(DiskImage image) {
-        long index = image.lastIndex;
-        if (index < image.firstIndex) {
-            return 0;
-        }
-        int lastWrite = image.writes[(int) image.lastIndex];
-        while (index >= image.firstIndex && image.writes[(int) index] == lastWrite) {
-            index--;
-        }
-        return index;
+        return durable.lastBad();
     }
 
     /**

@@ -118,10 +118,10 @@ class SimStorageTest {
         persist(1, 1, 1);
         sync();
         persist(1, 2, 2);
-        assertFalse(disk.flipBit(new SimRandom(1)), "like a torn write");
+        assertFalse(disk.faults().flipBit(new SimRandom(1)), "like a torn write");
         sync();
         persist(1, 3, 3);
-        assertTrue(disk.flipBit(new SimRandom(1)));
+        assertTrue(disk.faults().flipBit(new SimRandom(1)));
         disk.crash(new SimRandom(1));
         assertEquals(Recovery.CORRUPT, disk.recover());
     }
@@ -130,7 +130,7 @@ class SimStorageTest {
     void flippedBitInTheLastWriteOfAnIdleLogIsCorruption() {
         persist(1, 1, 1);
         sync();
-        assertTrue(disk.flipBit(new SimRandom(1)));
+        assertTrue(disk.faults().flipBit(new SimRandom(1)));
         disk.crash(new SimRandom(1));
         assertEquals(Recovery.CORRUPT, disk.recover());
     }
@@ -141,7 +141,7 @@ class SimStorageTest {
             persist(1, index, index);
             sync();
         }
-        assertTrue(disk.misdirect(new SimRandom(1)));
+        assertTrue(disk.faults().misdirect(new SimRandom(1)));
         disk.crash(new SimRandom(1));
         assertEquals(Recovery.CORRUPT, disk.recover());
     }
@@ -152,7 +152,7 @@ class SimStorageTest {
         sync();
         persist(1, 2, 2);
         sync();
-        assertTrue(disk.flipBit(new SimRandom(1)));
+        assertTrue(disk.faults().flipBit(new SimRandom(1)));
         assertEquals(entries(1, 1, 2), disk.read(1, 2, Long.MAX_VALUE));
     }
 

@@ -1,20 +1,15 @@
 package io.neurocache.raft.sim;
 
 import io.neurocache.base.Check;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
-import io.neurocache.raft.Effect;
 import io.neurocache.raft.Event;
-import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.sim.check.CommittedLog;
 import io.neurocache.raft.sim.check.Disk;
-import io.neurocache.raft.sim.check.LogMirror;
 import io.neurocache.raft.sim.check.Observation;
 import io.neurocache.raft.sim.check.Rules;
 import io.neurocache.raft.sim.check.Violation;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -35,14 +30,6 @@ public final class TestCluster {
     private static final int CLOCK_STREAM = 4;
     private static final int NODE_STREAM = 64;
 
-    /** An application's event carries the sender, and above that the process it is for, or 0. */
-    private static final int APPLICATION_FROM_BITS = 8;
-
-    private static final int APPLICATION_FROM = (1 << APPLICATION_FROM_BITS) - 1;
-
-    /** The maximum number of ticks that a server catches up on after a pause. */
-    private static final int MAX_TICKS_AT_ONCE = 200;
-
     final LifePlan plan;
     final SimNetwork network;
     final ChaosNetwork chaos;
@@ -52,13 +39,10 @@ public final class TestCluster {
     final Application application;
 
     private final SimNode[] nodes;
-    private final Receiver receiver = new Receiver();
-    private final long[] ticksOwedSince;
+    private final EventDispatcher dispatcher;
     private final @Nullable Consumer<String> tracer;
-    private long[] digests = new long[64];
-    private long events;
-    private Runnable operator = () -> {};
 
+    Runnable operator = () -> {};
     Nemesis nemesis = Nemesis.NONE;
 
     /** Creates a cluster whose voters have just started. */
@@ -91,7 +75,7 @@ public final class TestCluster {
         network = new SimNetwork(maxId, chaos);
         time = new TimeController(maxId, SimRandom.of(plan.seed(), CLOCK_STREAM));
         time.skew(plan.skewPermille());
-        ticksOwedSince = new long[maxId + 1];
+        dispatcher = new EventDispatcher(this, network, time);
         this.application = application.apply(this);
         Configuration voters =
                 Configuration.of(IntStream.rangeClosed(1, plan.voters()).boxed().toList());
@@ -115,7 +99,7 @@ public final class TestCluster {
      * Returns the number of events so far: messages, ticks, writes, requests, replies and failures.
      */
     public long events() {
-        return events;
+        return dispatcher.events();
     }
 
     /** Returns a digest of everything that has happened so far. */
@@ -168,8 +152,7 @@ public final class TestCluster {
      * then, and delayed while it is paused.
      */
     public void after(int id, long delayMicros, Runnable step) {
-        long argument = (long) nodes[id].seen.incarnation << APPLICATION_FROM_BITS;
-        network.plan(nowMicros() + delayMicros, SimNetwork.APPLICATION, id, argument, step);
+        dispatcher.after(id, delayMicros, step);
     }
 
     /** Schedules an action for the server, whichever process of it is running by then. */
@@ -191,16 +174,7 @@ public final class TestCluster {
      * @param arrival the action on arrival
      */
     public void send(int from, int to, Runnable arrival) {
-        long now = nowMicros();
-        long delay = chaos.fate(from, to, now);
-        if (delay == ChaosNetwork.LOST) {
-            return;
-        }
-        network.plan(now + delay, SimNetwork.APPLICATION, to, from, arrival);
-        long echo = chaos.echo(from, to, now);
-        if (echo != ChaosNetwork.LOST) {
-            network.plan(now + echo, SimNetwork.APPLICATION, to, from, arrival);
-        }
+        dispatcher.send(from, to, arrival);
     }
 
     /**
@@ -251,14 +225,14 @@ public final class TestCluster {
 
     /** Processes the next event; returns false if there is none. */
     public boolean step() {
-        return network.step(receiver);
+        return network.step(dispatcher);
     }
 
     /** Processes a number of events. */
     public void run(long count) {
-        long end = events + count;
+        long end = events() + count;
         boolean goesOn = true;
-        while (goesOn && events < end) {
+        while (goesOn && events() < end) {
             goesOn = step();
         }
     }
@@ -303,8 +277,7 @@ public final class TestCluster {
             trace("n" + id + " starts" + (nodes[id].isDamaged() ? " with a damaged disk" : ""));
         }
         nodes[id].diskSlowness = 1;
-        ticksOwedSince[id] = 0;
-        planTick(id, network.nowMicros() + time.tickMicros(id));
+        dispatcher.started(id);
     }
 
     /** Partitions the servers from the others, in both directions. They still reach each other. */
@@ -336,47 +309,11 @@ public final class TestCluster {
         long now = network.nowMicros();
         if (nodes[id].isUp() && !time.isPaused(id, now)) {
             time.pause(id, now + micros);
-            ticksOwedSince[id] = now;
+            dispatcher.paused(id);
             if (isTraced()) {
                 trace("n" + id + " stands still for " + micros + " us");
             }
         }
-    }
-
-    /** Makes the disk of a server full for a time. Entries wait, in order. */
-    void fillDisk(int id, long micros) {
-        long now = network.nowMicros();
-        nodes[id].diskFullUntilMicros = now + micros;
-        long patience = (long) plan.config().electionTimeoutTicks() * TimeController.TICK_MICROS;
-        if (micros > patience) {
-            int incarnation = nodes[id].seen.incarnation;
-            network.plan(now + patience, SimNetwork.DISK_STALLED, id, incarnation);
-        }
-        network.plan(now + micros, SimNetwork.DISK_ROOM, id, 0);
-        if (isTraced()) {
-            trace("n" + id + " has a full disk for " + micros + " us");
-        }
-    }
-
-    /**
-     * Returns whether the cluster can do without this server: in the committed and in the latest
-     * configuration of any server, this server and the damaged ones are fewer than half. The latest
-     * one may still be lost. An entry must be committed, as a new cluster needs all servers.
-     */
-    public boolean canLose(int lost) {
-        for (int id = 1; id <= plan.maxId(); id++) {
-            LogMirror log = nodes[id].seen.log;
-            long committed = Math.max(log.baseIndex(), nodes[id].seen.commitIndex);
-            if (!canLose(log.configuration(), lost)
-                    || !canLose(log.configurationAt(committed), lost)) {
-                return false;
-            }
-        }
-        return committed().lastIndex() > 0;
-    }
-
-    private boolean canLose(Configuration members, int lost) {
-        return canLose(members.voters(), lost) && canLose(members.outgoing(), lost);
     }
 
     /**
@@ -414,21 +351,6 @@ public final class TestCluster {
         this.operator = operator;
     }
 
-    /** Checks that two servers that have applied the same entries have the same state. */
-    void compareStates(SimNode node) {
-        int index = (int) node.machine.lastApplied();
-        if (index >= digests.length) {
-            digests = Arrays.copyOf(digests, 2 * index);
-        }
-        long digest = node.machine.digest();
-        if (digests[index] == 0) {
-            digests[index] = digest;
-        } else if (digests[index] != digest) {
-            throw new Violation(
-                    "StateMachineSafety", node.seen + " has a different state at " + index);
-        }
-    }
-
     /** Returns whether there is a tracer. */
     public boolean isTraced() {
         return tracer != null;
@@ -438,133 +360,6 @@ public final class TestCluster {
     public void trace(String line) {
         if (tracer != null) {
             tracer.accept(network.nowMicros() + " " + line);
-        }
-    }
-
-    private void planTick(int id, long timeMicros) {
-        network.plan(timeMicros, SimNetwork.TICK, id, nodes[id].seen.incarnation);
-    }
-
-    private void tick(SimNode node, int incarnation) {
-        int id = node.id;
-        if (!node.isUp() || incarnation != node.seen.incarnation) {
-            return;
-        }
-        long now = network.nowMicros();
-        long owedSince = ticksOwedSince[id];
-        if (owedSince > 0) {
-            ticksOwedSince[id] = 0;
-            if (plan.countsTicksAcrossPauses()) {
-                long missed = (now - owedSince) / time.tickMicros(id);
-                for (int i = 0; i < Math.min(missed, MAX_TICKS_AT_ONCE); i++) {
-                    node.step(new Event.Ticked());
-                }
-            }
-        }
-        node.step(new Event.Ticked());
-        planTick(id, now + time.tickMicros(id));
-    }
-
-    /** Dispatches each event to its receiver. */
-    private final class Receiver implements SimNetwork.Receiver {
-        @Override
-        public void deliver(int kind, int target, long argument, Object payload) {
-            events++;
-            long now = network.nowMicros();
-            boolean isForServer =
-                    kind <= SimNetwork.REQUEST
-                            || kind == SimNetwork.SNAPSHOT_READ
-                            || kind == SimNetwork.DISK_ROOM
-                            || kind == SimNetwork.APPLICATION;
-            if (isForServer && time.isPaused(target, now)) {
-                putOff(kind, target, argument, payload);
-                return;
-            }
-            switch (kind) {
-                case SimNetwork.MESSAGE -> receive(nodes[target], (Message) payload);
-                case SimNetwork.TICK -> tick(nodes[target], (int) argument);
-                case SimNetwork.DISK -> {
-                    if (isUp(target, argument)) {
-                        nodes[target].diskDone();
-                    }
-                }
-                case SimNetwork.DISK_STALLED -> {
-                    if (isUp(target, argument)) {
-                        nodes[target].step(new Event.StorageStalled());
-                    }
-                }
-                case SimNetwork.DISK_ROOM -> {
-                    if (nodes[target].isUp()) {
-                        nodes[target].beginWrite();
-                    }
-                }
-                case SimNetwork.REQUEST -> request(nodes[target], argument, (ByteString) payload);
-                case SimNetwork.RESPONSE -> workload.receive(target, argument);
-                case SimNetwork.CLIENT_WAKES -> workload.wake(target, argument);
-                case SimNetwork.NEMESIS -> nemesis.strike(target);
-                case SimNetwork.OPERATOR -> operator.run();
-                case SimNetwork.RESTART -> restart(target);
-                case SimNetwork.SNAPSHOT_READ -> {
-                    if (isUp(target, argument)) {
-                        nodes[target].readSnapshot((Effect.ReadSnapshot) payload);
-                    }
-                }
-                case SimNetwork.APPLICATION -> {
-                    long incarnation = argument >>> APPLICATION_FROM_BITS;
-                    if (incarnation == 0 ? nodes[target].isUp() : isUp(target, incarnation)) {
-                        ((Runnable) payload).run();
-                    }
-                }
-                case SimNetwork.OUTSIDE -> ((Runnable) payload).run();
-                default -> throw new IllegalStateException("no such event");
-            }
-        }
-
-        private boolean isUp(int id, long incarnation) {
-            return nodes[id].isUp() && nodes[id].seen.incarnation == incarnation;
-        }
-
-        /**
-         * After a pause, a server first notices the elapsed time and then reads its connections in
-         * random order.
-         */
-        private void putOff(int kind, int target, long argument, Object payload) {
-            long until = time.pausedUntilMicros(target);
-            if (kind == SimNetwork.MESSAGE) {
-                Message message = (Message) payload;
-                network.putOff(until + turn(until, message.from()), message);
-            } else if (kind == SimNetwork.TICK) {
-                network.plan(until, kind, target, argument);
-            } else if (kind == SimNetwork.APPLICATION) {
-                int from = (int) argument & APPLICATION_FROM;
-                network.plan(until + turn(until, from), kind, target, argument, payload);
-            } else {
-                network.plan(until + turn(until, -kind), kind, target, argument, payload);
-            }
-        }
-
-        private long turn(long until, int connection) {
-            return 1 + (SimRandom.mix(until * 31 + connection) & 1023);
-        }
-
-        private void receive(SimNode node, Message message) {
-            if (node.isUp()) {
-                node.step(new Event.Received(message));
-            } else if (node.seen.incarnation == 0) {
-                // A spare server is started by its first message.
-                start(node.id);
-            }
-        }
-
-        private void request(SimNode node, long name, ByteString command) {
-            if (!node.isUp()) {
-                return;
-            }
-            if (command.length() == 0) {
-                node.read(name);
-            } else {
-                node.propose(name, command);
-            }
         }
     }
 

@@ -85,6 +85,11 @@ public final class Rules {
         stateMachineSafety.restored(node, lastIncludedIndex, lastIncludedTerm);
     }
 
+    /** Reports the digest of the server's state after it has applied this index. */
+    public void reachedState(Observation node, long lastApplied, long digest) {
+        stateMachineSafety.compareStates(node, lastApplied, digest);
+    }
+
     /** Reports that the server has won an election. */
     public void becameLeader(Observation node) {
         for (Invariant invariant : invariants) {

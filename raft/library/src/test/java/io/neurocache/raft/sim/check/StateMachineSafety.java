@@ -1,6 +1,7 @@
 package io.neurocache.raft.sim.check;
 
 import io.neurocache.raft.Entry;
+import java.util.Arrays;
 
 /**
  * If a server has applied an entry at an index, no other server applies a different one there
@@ -10,6 +11,9 @@ public final class StateMachineSafety extends Invariant {
     private final CommittedLog committed;
     private final long[] checkedTo;
     private final long[] applied;
+
+    /** By index: the digest of the first state that was seen there, or 0. */
+    private long[] digests = new long[64];
 
     /** Creates the invariant for servers up to an id. */
     public StateMachineSafety(CommittedLog committed, int maxId) {
@@ -60,6 +64,19 @@ public final class StateMachineSafety extends Invariant {
         Entry agreed = committed.entry(entry.index());
         if (agreed != entry && !agreed.equals(entry)) {
             throw violation(node, verb + " another entry " + entry.index());
+        }
+    }
+
+    /** Checks that two servers that have applied the same entries have the same state. */
+    void compareStates(Observation node, long lastApplied, long digest) {
+        int index = (int) lastApplied;
+        if (index >= digests.length) {
+            digests = Arrays.copyOf(digests, 2 * index);
+        }
+        if (digests[index] == 0) {
+            digests[index] = digest;
+        } else if (digests[index] != digest) {
+            throw new Violation("StateMachineSafety", node + " has a different state at " + index);
         }
     }
 }
