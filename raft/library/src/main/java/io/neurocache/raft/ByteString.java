@@ -11,7 +11,7 @@ import java.util.Objects;
  *
  * <p>Immutability is by convention, so that a command gets from its frame to the log and to
  * followers without a copy: the caller of {@link #wrap(byte[])} no longer writes to the array, and
- * readers never do. Keys and values are views of the command's array. Safe from any thread.
+ * readers never do. Parts of a command can be views of its array. Safe from any thread.
  */
 public final class ByteString {
     /** An empty byte string. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** No number in a peer's message may stop a server or prevent elections. */
 class PeerMessageLimitsTest {
-    private static final long ADVANCE = RaftNode.MAX_TERM_ADVANCE;
+    private static final long ADVANCE = MessageHandler.MAX_TERM_ADVANCE;
 
     private static Message heartbeat(long term) {
         return new Message.AppendEntries(2, 1, term, 0, 0, List.of(), 0, 1);

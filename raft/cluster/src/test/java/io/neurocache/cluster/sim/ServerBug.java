@@ -40,7 +40,7 @@ enum ServerBug {
                     "raft/server/Peers.java",
                     "if (node.hasLostDisk(connected(hello))) {",
                     "if (from < 0) {"),
-            edit("raft/RaftNode.java", "|| serverState.hasLostDisk(message.from())", "")),
+            edit("raft/MessageHandler.java", "|| serverState.hasLostDisk(message.from())", "")),
     FIRST_ELECTION_BY_MAJORITY(
             50,
             edit(
@@ -54,7 +54,7 @@ enum ServerBug {
                     "for (long back = 0; back < ahead; back++) { clear(seq - back); }",
                     "for (long each = seq - ahead + 1; each <= seq; each++) { clear(each); }")),
     LEADER_WITH_A_FULL_DISK(
-            1, edit("raft/server/Driver.java", "changes.passLeadership(now);", ";")),
+            1, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
             12,
             edit(

@@ -1,27 +1,16 @@
 package io.neurocache.raft.server;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Effect;
-import io.neurocache.raft.Entry;
-import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.Leader;
 import io.neurocache.raft.MemberEndpoints;
-import io.neurocache.raft.Message;
-import io.neurocache.raft.Payload;
 import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.Rejection;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
-import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.PeerFrame;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -30,40 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the Raft core to the event loop, storage, network and state machine: passes events to
- * the core and carries out its effects in order.
+ * Runs a server's {@link Replica} on the event loop, and gives the application access to it. It
+ * batches requests and output, and stops the server after an error that it cannot contain.
  *
- * <p>It runs on the event loop of the Raft port, so that a request is read, proposed and answered
- * on a single thread. Requests that arrive in the same event loop iteration share a proposal, a
- * read, a write to the log and one flush per connection. Event loop only.
+ * <p>The event loop also serves the Raft port, so that a request is read, proposed and answered on
+ * a single thread. Requests that arrive in the same event loop iteration share a proposal, a read,
+ * a write to the log and one flush per connection. Event loop only.
  */
 public final class Driver {
     private static final Logger log = LoggerFactory.getLogger(Driver.class);
 
-    private static final ErrorReply KEYS_DISK_FULL =
-            RejectionReplies.overloaded("the disk for keys is full");
-
     private final EventLoop loop;
     private final LongSupplier nanoClock;
-    private final RaftStorage storage;
     private final RaftNode node;
-    private final StateMachine machine;
     private final Peers peers;
     private final Snapshots snapshots;
     private final LoopBuffers buffers;
-    private final Proposals proposals;
-    private final MemberChanges changes;
-    private final TickClock ticks;
-    private final StorageHealth storageHealth;
+    private final Replica replica;
     private final Connections connections;
-    private final Applier applier;
-    private final RoundTrips roundTrips;
-    private final RejectionReplies rejectionReplies;
     private final RaftListener listener;
-    private final LeadershipNotifier leadershipNotifier;
     private boolean isFlushScheduled;
-    private boolean isApplyingStalled;
-    private boolean isStepping;
     private boolean isStopped;
 
     /**
@@ -84,31 +59,14 @@ public final class Driver {
             Function<Driver, RaftListener> application) {
         this.loop = loop;
         this.nanoClock = nanoClock;
-        this.storage = storage;
         this.node = node;
-        this.machine = machine;
         this.peers = peers;
         this.snapshots = snapshots;
         this.buffers = buffers;
-        this.proposals = new Proposals(config.raft().maxAppendBytes(), 0, this::step);
-        this.changes =
-                new MemberChanges(
-                        node, peers::addresses, peers::rejectionOf, proposals::nextId, this::step);
-        this.ticks = new TickClock(config, nanoClock.getAsLong());
-        this.storageHealth = new StorageHealth(config, storage);
+        this.replica =
+                new Replica(config, this, nanoClock, storage, node, machine, peers, snapshots);
         this.connections = new Connections(config, nanoClock, peers);
-        this.applier =
-                new Applier(
-                        config.id(),
-                        storage.log(),
-                        config.raft().maxAppendBytes(),
-                        machine,
-                        proposals,
-                        this::applied);
-        this.roundTrips = new RoundTrips(nanoClock);
-        this.rejectionReplies = new RejectionReplies(node, peers);
         this.listener = application.apply(this);
-        this.leadershipNotifier = new LeadershipNotifier(node.id(), listener);
     }
 
     // ---- Requests.
@@ -120,36 +78,20 @@ public final class Driver {
      */
     public void propose(ByteString command, PendingOperation proposal) {
         scheduleFlush();
-        ErrorReply rejection = storageHealth.rejectionOf(command);
-        if (rejection == null && applier.isBehind() && !hasOtherLeader()) {
-            rejection = KEYS_DISK_FULL;
-        }
-        if (rejection == null) {
-            proposals.write(command, proposal);
-        } else {
-            proposal.failed(rejection);
-        }
-    }
-
-    private boolean hasOtherLeader() {
-        return node.leader() != HardState.NONE && node.leader() != node.id();
+        replica.propose(command, proposal);
     }
 
     /** Confirms that this server leads, so that the state machine can be read. */
     public void read(Confirmation read) {
         scheduleFlush();
-        proposals.read(read);
+        replica.read(read);
     }
 
     /**
      * Returns the changes of members if this server leads; else fails the request and returns null.
      */
     public @Nullable MemberChanges changes(Confirmation request) {
-        if (node.role() instanceof Leader) {
-            return changes;
-        }
-        request.failed(rejectionReplies.of(Rejection.NOT_LEADER));
-        return null;
+        return replica.changes(request);
     }
 
     /** Returns the snapshots of this server. */
@@ -165,7 +107,7 @@ public final class Driver {
 
     // ---- The state of the server.
 
-    /** Returns the core, to read its state. Only this class passes events to it. */
+    /** Returns the core, to read its state. Only the replica passes events to it. */
     public RaftNode node() {
         return node;
     }
@@ -177,7 +119,7 @@ public final class Driver {
 
     /** Returns a member's average response time in microseconds; negative if it is unknown. */
     public long roundTripMicros(int member) {
-        return roundTrips.micros(member);
+        return replica.roundTripMicros(member);
     }
 
     /**
@@ -196,11 +138,6 @@ public final class Driver {
     /** Returns the time on the server's clock. */
     public long nanoTime() {
         return nanoClock.getAsLong();
-    }
-
-    /** Returns whether committed entries wait for disk space in the state machine. */
-    boolean isBehind() {
-        return applier.isBehind();
     }
 
     /** Returns whether the server has failed or was closed. */
@@ -242,118 +179,11 @@ public final class Driver {
         }
     }
 
-    /** Passes elapsed ticks to the core, and checks deadlines, disks and snapshots. */
-    void tick() {
-        long now = nanoClock.getAsLong();
-        for (int left = ticks.elapsedTicks(now); left > 0; left--) {
-            step(new Event.Ticked());
-        }
-        proposals.expire(now);
-        changes.expire(now);
-        if (storageHealth.hasJustStalled()) {
-            log.warn("n{} t{} log writes are stalled", node.id(), node.currentTerm());
-            step(new Event.StorageStalled());
-        }
-        checkApplying(now);
-        changes.promoteIfDue(now);
-        snapshots.takeIfDue(now, storageHealth.isDiskFull());
-        if (storageHealth.shouldPassLeadership(node.role() instanceof Leader, now)) {
-            changes.passLeadership(now);
-        }
-        listener.ticked(now);
-        scheduleFlush();
-    }
-
-    /** Returns the time until the next tick is due. */
-    long tickNanos() {
-        return ticks.nextNanos(node);
-    }
-
-    /** Retries the backlog, unless a received snapshot is about to replace the state machine. */
-    private void checkApplying(long now) {
-        if (!snapshots.isRestoring()) {
-            applier.retry(now);
-            listener.applied();
-        }
-        boolean stalls = applier.isBehind();
-        if (stalls != isApplyingStalled) {
-            isApplyingStalled = stalls;
-            step(stalls ? new Event.ApplyingStalled() : new Event.ApplyingResumed());
-        }
-    }
-
-    // ---- Events.
-
-    /**
-     * Passes an event to the core and carries out all its effects before the next event. Effects
-     * must not call this method but use the event loop. An exception stops the server, because the
-     * core may then hold a wrong state.
-     */
-    // Below the handling of requests, whose own errors stop nothing.
-    @SuppressWarnings("CatchingUnchecked")
-    private void step(Event event) {
-        Check.invariant(!isStepping, "an event was passed to the core during another event");
-        isStepping = true;
-        try {
-            // Not a stream: an effect may stop the server, and then the others are skipped.
-            for (Effect effect : node.step(event)) {
-                if (isStopped) {
-                    return;
-                }
-                perform(effect);
-            }
-        } catch (IOException e) {
-            fail("cannot truncate the log to a snapshot: " + e.getMessage());
-        } catch (RuntimeException | Error e) {
-            crashed(e);
-        } finally {
-            isStepping = false;
-        }
-    }
+    // ---- Events and lifecycle.
 
     /** Reports the data directory of a server that this one has accepted. */
     void connected(PeerFrame.Hello hello) {
-        completed(Peers.connected(hello));
-    }
-
-    /**
-     * Handles a peer's message. Entries are dropped while the disk is slow or full; the leader
-     * resends them.
-     */
-    void received(Message message) {
-        if (isStopped) {
-            return;
-        }
-        if (log.isTraceEnabled()) {
-            log.trace("n{} t{} received {}", node.id(), node.currentTerm(), message);
-        }
-        roundTrips.received(message);
-        if (storageHealth.accepts(message)) {
-            step(new Event.Received(message));
-            scheduleFlush();
-        }
-    }
-
-    /** Reports to the core that storage has persisted a ticket. */
-    void persisted(long ticket) {
-        storage.settle(ticket);
-        step(new Event.Persisted(ticket));
-        scheduleFlush();
-    }
-
-    /** Passes the result of another thread's work to the core. */
-    void completed(Event event) {
-        step(event);
-        scheduleFlush();
-    }
-
-    /** Continues after the state machine's content was replaced by a received snapshot. */
-    void restored(SnapshotMeta snapshot) {
-        applier.restored();
-        snapshots.restored(nanoClock.getAsLong());
-        listener.restored(snapshot);
-        step(new Event.SnapshotRestored(snapshot));
-        scheduleFlush();
+        replica.completed(Peers.connected(hello));
     }
 
     void statusChanged(StorageStatus changed) {
@@ -390,6 +220,19 @@ public final class Driver {
         listener.membersChanged();
     }
 
+    /** Returns the position from which the next start may resume; call it before {@link #close}. */
+    SnapshotMeta resumableState() {
+        return isStopped ? SnapshotMeta.NONE : snapshots.resumableState();
+    }
+
+    /** Stops all work and closes all connections. */
+    public void close() {
+        isStopped = true;
+        listener.closed();
+        connections.close();
+        peers.close();
+    }
+
     // ---- Event loop iterations.
 
     /** Schedules {@link #flush} after everything that this event loop iteration reads. */
@@ -402,88 +245,17 @@ public final class Driver {
 
     private void flush() {
         listener.iterationEnding(nanoClock.getAsLong());
-        proposals.submit();
+        replica.submit();
         peers.flush();
         isFlushScheduled = false;
         connections.flush();
     }
 
-    // ---- Effects.
+    // ---- The parts.
 
-    private void perform(Effect effect) throws IOException {
-        switch (effect) {
-            case Effect.Send(Message message) -> {
-                roundTrips.sent(message);
-                listener.sent(message);
-                send(message.to(), new PeerFrame.Rpc(message));
-            }
-            case Effect.Persist persist -> storage.persist(persist);
-            case Effect.Apply(List<Entry> entries) -> {
-                applier.apply(entries, nanoClock.getAsLong());
-                listener.applied();
-            }
-            case Effect.Accepted accepted -> {
-                if (!changes.accepted(accepted)) {
-                    proposals.accepted(accepted);
-                }
-            }
-            case Effect.Refused refused ->
-                    rejected(refused.id(), rejectionReplies.of(refused.reason()));
-            case Effect.ReadReady ready -> {
-                if (machine.appliedIndex() >= ready.readIndex()) {
-                    proposals.ready(ready);
-                } else {
-                    rejected(ready.readId(), KEYS_DISK_FULL);
-                }
-            }
-            case Effect.ReadSnapshot wanted -> snapshots.read(wanted);
-            case Effect.WriteSnapshot piece -> snapshots.write(piece);
-            case Effect.Restore(SnapshotMeta snapshot) -> {
-                snapshots.restoring();
-                storage.restore(snapshot);
-            }
-            case Effect.Compact(long upTo) -> storage.compact(upTo);
-            case Effect.EntryDamaged(long index) -> snapshots.logDamaged(index);
-            case Effect.BecameLeader became -> leadershipNotifier.publish(became);
-            case Effect.SteppedDown down -> {
-                leadershipNotifier.publish(down);
-                roundTrips.clear();
-                changes.steppedDown(down.cause());
-            }
-            case Effect.LeaderChanged changed -> {
-                leadershipNotifier.publish(changed);
-                changes.leaderChanged(changed.leader());
-            }
-            case Effect.Ignored(Message message, String reason) ->
-                    connections.ignored(message, reason);
-            case Effect.ConfigurationChanged changed -> {
-                leadershipNotifier.publish(changed);
-                peers.setConfiguration(changed.configuration());
-                listener.membersChanged();
-            }
-        }
+    Replica replica() {
+        return replica;
     }
-
-    private void applied(Entry entry) {
-        if (entry.payload() instanceof Payload.Reconfigure(var configuration)) {
-            changes.applied(entry.index(), configuration);
-            listener.membersApplied(configuration);
-        }
-        snapshots.applied(entry.sizeBytes());
-    }
-
-    private void rejected(long id, ErrorReply reason) {
-        if (!changes.rejected(id, reason)) {
-            proposals.rejected(id, reason);
-        }
-    }
-
-    /** Returns the position from which the next start may resume; call it before {@link #close}. */
-    SnapshotMeta resumableState() {
-        return isStopped ? SnapshotMeta.NONE : snapshots.resumableState();
-    }
-
-    // ---- The port.
 
     RaftListener listener() {
         return listener;
@@ -491,13 +263,5 @@ public final class Driver {
 
     Connections connections() {
         return connections;
-    }
-
-    /** Stops all work and closes all connections. */
-    public void close() {
-        isStopped = true;
-        listener.closed();
-        connections.close();
-        peers.close();
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.raft.server;
 
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.HardState;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,21 +11,22 @@ final class LeadershipNotifier {
     private static final Logger log = LoggerFactory.getLogger(LeadershipNotifier.class);
 
     private final int id;
-    private final RaftListener listener;
+    private final Supplier<RaftListener> listener;
 
-    LeadershipNotifier(int id, RaftListener listener) {
+    /** Creates a notifier for a listener that need not exist yet. */
+    LeadershipNotifier(int id, Supplier<RaftListener> listener) {
         this.id = id;
         this.listener = listener;
     }
 
     void publish(Effect.BecameLeader became) {
         log.info("n{} t{} became leader", id, became.term());
-        listener.becameLeader(became.term());
+        listener.get().becameLeader(became.term());
     }
 
     void publish(Effect.SteppedDown down) {
         log.info("n{} t{} stepped down: {}", id, down.term(), down.cause());
-        listener.steppedDown();
+        listener.get().steppedDown();
     }
 
     void publish(Effect.LeaderChanged changed) {
@@ -33,7 +35,7 @@ final class LeadershipNotifier {
         } else if (changed.leader() != id) {
             log.info("n{} t{} follows n{}", id, changed.term(), changed.leader());
         }
-        listener.leaderChanged(changed.term(), changed.leader());
+        listener.get().leaderChanged(changed.term(), changed.leader());
     }
 
     void publish(Effect.ConfigurationChanged changed) {

@@ -11,13 +11,10 @@ import io.neurocache.raft.StepDownCause;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -37,8 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberChanges {
     private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);
-
-    private static final SortedSet<Integer> NO_MEMBERS = Collections.emptySortedSet();
 
     /** How long requests of this server itself may take. */
     private static final long OWN_NANOS = 3_000_000_000L;
@@ -108,7 +103,7 @@ public final class MemberChanges {
     /**
      * Creates an instance without changes.
      *
-     * @param addresses returns a new map with the known addresses of the members
+     * @param addresses returns the known addresses of the members
      * @param rejections returns why a member cannot join; empty if nothing is known
      * @param nextId creates ids of proposals
      * @param core gets the events
@@ -153,7 +148,10 @@ public final class MemberChanges {
             reject(request, "a cluster has at most " + Configuration.MAX_MEMBERS + " members");
         } else {
             int newVoter = isLearner ? HardState.NONE : member;
-            begin(request, newVoter, withLearner(now, member, endpoints));
+            begin(
+                    request,
+                    newVoter,
+                    TargetConfigurations.withLearner(now, member, endpoints, addresses.get()));
         }
     }
 
@@ -168,7 +166,7 @@ public final class MemberChanges {
     public void promote(int member, Confirmation request) {
         Configuration now = members();
         if (now.learners().contains(member)) {
-            begin(request, HardState.NONE, withVoter(now, member));
+            begin(request, HardState.NONE, TargetConfigurations.withVoter(now, member));
         } else {
             reject(request, "n" + member + " is not a learner");
         }
@@ -182,7 +180,7 @@ public final class MemberChanges {
         } else if (now.voters().equals(new TreeSet<>(List.of(member)))) {
             reject(request, "n" + member + " is the last voter");
         } else {
-            begin(request, HardState.NONE, without(now, member));
+            begin(request, HardState.NONE, TargetConfigurations.without(now, member));
         }
     }
 
@@ -307,7 +305,7 @@ public final class MemberChanges {
             begin(
                     new OwnRequest(what, nowNanos + OWN_NANOS),
                     HardState.NONE,
-                    without(members(), member));
+                    TargetConfigurations.without(members(), member));
             return;
         }
         if (!hasCaughtUp(member)) {
@@ -315,7 +313,7 @@ public final class MemberChanges {
         }
         long proposalId = nextId.getAsLong();
         change = new Change(pending.request(), proposalId, Stage.CHANGING, pending.newVoter(), 0);
-        Configuration target = withVoter(members(), pending.newVoter());
+        Configuration target = TargetConfigurations.withVoter(members(), pending.newVoter());
         core.accept(new Event.MembersRequested(proposalId, target));
     }
 
@@ -370,36 +368,5 @@ public final class MemberChanges {
             transfer = null;
             pendingTransfer.request().failed(NOT_CONFIRMED);
         }
-    }
-
-    // ---- Configurations.
-
-    /** Adds a learner. All addresses are included, as the new member does not know the others. */
-    private Configuration withLearner(
-            Configuration now, int member, MemberEndpoints memberEndpoints) {
-        SortedSet<Integer> learners = new TreeSet<>(now.learners());
-        learners.add(member);
-        SortedMap<Integer, MemberEndpoints> known = addresses.get();
-        known.keySet().removeIf(id -> !now.contains(id));
-        known.put(member, memberEndpoints);
-        return new Configuration(now.voters(), NO_MEMBERS, learners, known);
-    }
-
-    private static Configuration withVoter(Configuration now, int member) {
-        SortedSet<Integer> voters = new TreeSet<>(now.voters());
-        SortedSet<Integer> learners = new TreeSet<>(now.learners());
-        voters.add(member);
-        learners.remove(member);
-        return new Configuration(voters, NO_MEMBERS, learners, now.addresses());
-    }
-
-    private static Configuration without(Configuration now, int member) {
-        SortedSet<Integer> voters = new TreeSet<>(now.voters());
-        SortedSet<Integer> learners = new TreeSet<>(now.learners());
-        SortedMap<Integer, MemberEndpoints> known = new TreeMap<>(now.addresses());
-        voters.remove(member);
-        learners.remove(member);
-        known.remove(member);
-        return new Configuration(voters, NO_MEMBERS, learners, known);
     }
 }

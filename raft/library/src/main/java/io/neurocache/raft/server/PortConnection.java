@@ -106,7 +106,7 @@ public final class PortConnection implements FrameReceiver {
                 } else if (message.from() != peer) {
                     rejectPeer(ErrorCode.UNAUTHORIZED, "the sender's id does not match its Hello");
                 } else {
-                    driver.received(message);
+                    driver.replica().received(message);
                 }
             }
             case PeerFrame.ForwardedRequest(ByteString request) -> {

@@ -9,11 +9,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.util.concurrent.Future;
 import io.neurocache.base.Check;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Event;
-import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
@@ -24,17 +21,12 @@ import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.StorageListener;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
-import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.transport.PendingHandshakes;
 import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.PeerFrame;
-import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -46,15 +38,12 @@ import org.slf4j.LoggerFactory;
  * A Raft server: storage, core, state machine and port. Until it is {@linkplain #start started} it
  * holds no resources.
  *
- * <p>Threads: {@code raft-<id>} is the event loop that drives the core and serves the port, {@code
- * raft-<id>-files} takes and loads snapshots, and {@code raft-<id>-tls} runs the cryptography of
- * TLS handshakes. Storage has its own writer thread. {@link #start} and {@link #close} block and
- * must be called from the same thread; all other methods are safe from any thread.
+ * <p>It runs on its own {@linkplain ServerThreads threads}. {@link #start} and {@link #close} block
+ * and must be called from the same thread; all other methods are safe from any thread.
  */
 public final class RaftServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RaftServer.class);
     private static final int BACKLOG = 4096;
-    private static final long STOP_SECONDS = 15;
     private static final long RETRY_LOAD_SECONDS = 2;
     private static final long RETRY_CHUNK_SECONDS = 1;
     private static final WriteBufferWaterMark WATER_MARK =
@@ -62,17 +51,13 @@ public final class RaftServer implements AutoCloseable {
 
     private final RaftServerConfig config;
     private final Environment environment;
-    private final ExecutorService files;
+    private final ServerThreads threads;
     private final StateMachine machine;
     private final LoopBuffers buffers = new LoopBuffers();
-    private final ExecutorService handshakes;
     private final PortPipelines pipelines;
     private volatile PortSecurity security;
     private @Nullable RaftStorage storage;
     private boolean isClosed;
-
-    /** The event loop. */
-    private volatile @Nullable EventLoopGroup group;
 
     private volatile @Nullable Driver driver;
     private volatile @Nullable Channel port;
@@ -82,15 +67,11 @@ public final class RaftServer implements AutoCloseable {
         this.config = config;
         this.machine = machine;
         this.environment = environment;
-        this.files = environment.workers().apply(name() + "-files");
-        this.handshakes = environment.workers().apply(name() + "-tls");
+        this.threads = new ServerThreads(config.id(), environment);
         this.security = config.security();
         this.pipelines =
-                new PortPipelines(() -> security, buffers, new PendingHandshakes(), handshakes);
-    }
-
-    private String name() {
-        return "raft-" + config.id();
+                new PortPipelines(
+                        () -> security, buffers, new PendingHandshakes(), threads.handshakes());
     }
 
     /**
@@ -103,10 +84,10 @@ public final class RaftServer implements AutoCloseable {
      * @throws IOException if the port is in use, or a file cannot be read or created
      */
     public void start(Function<Driver, RaftListener> application) throws IOException {
-        Check.state(group == null, "the server has been started before");
+        Check.state(!threads.isStarted(), "the server has been started before");
         boolean isStarted = false;
         try {
-            group = environment.loops().apply(name());
+            threads.start();
             open(application);
             isStarted = true;
         } finally {
@@ -119,32 +100,32 @@ public final class RaftServer implements AutoCloseable {
     private void open(Function<Driver, RaftListener> application) throws IOException {
         RaftStorage opened = new ServerFiles(config, environment, machine).open(new OnLoop());
         storage = opened;
+        EventLoopGroup loop = threads.loop();
         var assembling =
-                group().submit(() -> {
+                loop.submit(() -> {
                     driver = assemble(opened, application);
                     if (!(opened.status() instanceof StorageStatus.Ready)) {
-                        // Storage may have reported this before there was a driver to
-                        // receive it.
+                        // Storage may have reported this before there was a driver.
                         driver().statusChanged(opened.status());
                     }
                     return true;
                 });
-        Check.state(await(assembling), "the server was not assembled");
+        Check.state(threads.await(assembling), "the server was not assembled");
         port = bind();
         int boundPort = address().getPort();
         var publishing =
-                group().submit(() -> {
+                loop.submit(() -> {
                     driver().setPort(boundPort);
                     return true;
                 });
-        Check.state(await(publishing), "the event loop did not run");
-        group().execute(this::tick);
+        Check.state(threads.await(publishing), "the event loop did not run");
+        loop.execute(this::tick);
         log.info("n{} raft listens on {}", config.id(), address());
     }
 
     private Driver assemble(RaftStorage opened, Function<Driver, RaftListener> application)
             throws IOException {
-        EventLoop loop = group().next();
+        EventLoop loop = threads.loop().next();
         RandomGenerator random = environment.random().get();
         StableLog stored = opened.log();
         RaftNode node =
@@ -169,7 +150,7 @@ public final class RaftServer implements AutoCloseable {
                         pipelines,
                         random,
                         environment.resolver(),
-                        new FromPeers(),
+                        new PeerDispatcher(this::driver),
                         node,
                         opened.directoryId());
         Snapshots snapshots =
@@ -181,7 +162,7 @@ public final class RaftServer implements AutoCloseable {
                         this::onFiles,
                         this::onLoop,
                         task -> onLoopAfter(RETRY_CHUNK_SECONDS, task),
-                        event -> driver().completed(event),
+                        event -> driver().replica().completed(event),
                         environment.nanoClock().getAsLong());
         Driver assembled =
                 new Driver(
@@ -195,7 +176,7 @@ public final class RaftServer implements AutoCloseable {
                         snapshots,
                         buffers,
                         application);
-        assembled.completed(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
+        assembled.replica().completed(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
         peers.setConfiguration(node.configuration());
         assembled.listener().membersChanged();
         return assembled;
@@ -205,7 +186,7 @@ public final class RaftServer implements AutoCloseable {
         ByteSink sink = new ByteSink();
         ChannelFuture binding =
                 new ServerBootstrap()
-                        .group(group())
+                        .group(threads.loop())
                         .channelFactory(environment.ports())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
@@ -222,21 +203,21 @@ public final class RaftServer implements AutoCloseable {
                                     }
                                 })
                         .bind(config.listen());
-        await(binding);
+        threads.await(binding);
         return binding.channel();
     }
 
     private void tick() {
-        Driver ticked = driver();
-        ticked.runGuarded(ticked::tick);
-        if (!ticked.isStopped()) {
-            var _ = group().schedule(this::tick, ticked.tickNanos(), TimeUnit.NANOSECONDS);
+        Replica replica = driver().replica();
+        driver().runGuarded(replica::tick);
+        if (!driver().isStopped()) {
+            var _ = threads.loop().schedule(this::tick, replica.tickNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     /** Runs a task on the event loop, or drops it during shutdown. Safe from any thread. */
     private void onLoop(Runnable task) {
-        if (!submit(() -> driver().runGuarded(task))) {
+        if (!threads.submit(() -> driver().runGuarded(task))) {
             log.debug("n{} is shutting down, dropped a task", config.id());
         }
     }
@@ -244,74 +225,27 @@ public final class RaftServer implements AutoCloseable {
     /** Runs a task on the event loop after a delay, or drops it during shutdown. */
     private void onLoopAfter(long seconds, Runnable task) {
         onLoop(() -> {
-            var _ = group().schedule(() -> onLoop(task), seconds, TimeUnit.SECONDS);
+            var _ = threads.loop().schedule(() -> onLoop(task), seconds, TimeUnit.SECONDS);
         });
     }
 
     /** Runs a task on the event loop. Returns false if the server is not running. */
     public boolean execute(Runnable task) {
-        return driver != null && submit(task);
-    }
-
-    /** Like {@link #execute}, also while the driver is being assembled on the event loop. */
-    private boolean submit(Runnable task) {
-        try {
-            group().execute(task);
-            return true;
-        } catch (RejectedExecutionException _) {
-            return false;
-        }
+        return driver != null && threads.submit(task);
     }
 
     /** Runs a task that may block on a disk. An exception stops the server. */
     // The top of what runs on that thread.
     @SuppressWarnings("CatchingUnchecked")
     private void onFiles(Runnable task) {
-        files.execute(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                onLoop(() -> driver().crashed(e));
-            }
-        });
-    }
-
-    /** Handles the frames that peers send on connections made by this server. */
-    private final class FromPeers implements PeerLink.Listener {
-        @Override
-        public void connected(PeerFrame.Hello reply) {
-            driver().connections().acceptedBy(reply);
-            driver().connected(reply);
-        }
-
-        @Override
-        public void received(Message message) {
-            driver().received(message);
-        }
-
-        @Override
-        public void receivedRequest(int from, ByteString request) throws WireException {
-            driver().listener().receivedRequest(from, request);
-        }
-
-        @Override
-        public void receivedReply(ByteString reply) throws WireException {
-            driver().listener().receivedReply(reply);
-        }
-
-        @Override
-        public void receivedSideChannel(int from, ByteString body) {
-            driver().listener().receivedSideChannel(from, body);
-        }
-
-        @Override
-        public void internalError(Throwable cause) {
-            driver().internalError(cause);
-        }
-    }
-
-    private EventLoopGroup group() {
-        return Objects.requireNonNull(group, "the server is not started yet");
+        threads.files()
+                .execute(() -> {
+                    try {
+                        task.run();
+                    } catch (RuntimeException | Error e) {
+                        onLoop(() -> driver().crashed(e));
+                    }
+                });
     }
 
     private Driver driver() {
@@ -322,7 +256,7 @@ public final class RaftServer implements AutoCloseable {
     private final class OnLoop implements StorageListener {
         @Override
         public void persisted(long ticket) {
-            onLoop(() -> driver().persisted(ticket));
+            onLoop(() -> driver().replica().persisted(ticket));
         }
 
         @Override
@@ -348,7 +282,7 @@ public final class RaftServer implements AutoCloseable {
             Runnable loaded = machine.load(open.snapshots());
             onLoop(() -> {
                 loaded.run();
-                driver().restored(snapshot);
+                driver().replica().restored(snapshot);
                 // Runs after pending writes of the old state machine, its last use.
                 onFiles(() -> onLoop(machine::releaseReplaced));
             });
@@ -389,31 +323,29 @@ public final class RaftServer implements AutoCloseable {
     /** Closes all connections, finishes pending writes and closes the files; 15 s each at most. */
     @Override
     public void close() throws IOException {
-        EventLoopGroup loop = group;
-        if (isClosed || loop == null) {
+        if (isClosed || !threads.isStarted()) {
             return;
         }
         isClosed = true;
         Channel bound = port;
         if (bound != null) {
-            isDone(bound.close());
+            threads.isDone(bound.close());
         }
         Driver assembled = driver;
         SnapshotMeta kept = SnapshotMeta.NONE;
         if (assembled != null) {
+            EventLoopGroup loop = threads.loop();
             var closing =
                     loop.submit(() -> {
                         SnapshotMeta meta = assembled.resumableState();
                         assembled.close();
                         return meta;
                     });
-            if (isDone(closing)) {
-                kept = await(closing);
+            if (threads.isDone(closing)) {
+                kept = threads.await(closing);
             }
         }
-        isDone(loop.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS));
-        handshakes.shutdownNow();
-        boolean isQuiet = loop.isTerminated() && stopFiles();
+        boolean isQuiet = threads.stop();
         try {
             machine.close(isQuiet ? kept : SnapshotMeta.NONE);
         } finally {
@@ -421,37 +353,5 @@ public final class RaftServer implements AutoCloseable {
                 storage.close();
             }
         }
-    }
-
-    /** Stops the file thread; returns whether it finished all its tasks. */
-    private boolean stopFiles() {
-        files.shutdown();
-        try {
-            if (files.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                return true;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        files.shutdownNow();
-        return false;
-    }
-
-    private boolean isDone(Future<?> future) {
-        return environment.waiting().await(future, STOP_SECONDS);
-    }
-
-    private <T extends @Nullable Object> T await(Future<T> future) throws IOException {
-        if (!isDone(future)) {
-            throw new IOException("the event loop did not respond");
-        }
-        Throwable cause = future.cause();
-        return switch (cause) {
-            case null -> future.getNow();
-            case IOException failure -> throw failure;
-            case RuntimeException failure -> throw failure;
-            case Error failure -> throw failure;
-            default -> throw new IOException(cause);
-        };
     }
 }

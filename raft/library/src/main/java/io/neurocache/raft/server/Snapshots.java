@@ -121,7 +121,7 @@ public final class Snapshots {
 
     /**
      * Returns whether the state machine has reached the index that the core counts as applied. It
-     * has not while the disk for keys is full, or while the log is replayed after a clean restart.
+     * has not while its disk is full, or while the log is replayed after a clean restart.
      */
     private boolean isUpToDate() {
         return machine.appliedIndex() == node.lastApplied();

@@ -1,12 +1,19 @@
 package io.neurocache.raft.store;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 
 /** Files as streams, each with one buffer outside the heap. A stream is used by one thread. */
 final class DiskStreams {
+    /** The size of the buffer for compressed input. */
+    static final int GZIP_BUFFER_BYTES = 4096;
+
     private static final int BUFFER_BYTES = 64 << 10;
 
     private DiskStreams() {}
@@ -19,6 +26,17 @@ final class DiskStreams {
     /** Writes a file from its start. {@code flush} writes the buffered bytes to the file. */
     static OutputStream output(Disk.DiskFile file) {
         return new Output(file);
+    }
+
+    /** Decompresses a file to verify its checksum. */
+    static boolean isIntactGzip(Disk disk, Path file) throws IOException {
+        try (InputStream json =
+                new GZIPInputStream(input(disk.open(file, Disk.Access.READ)), GZIP_BUFFER_BYTES)) {
+            json.transferTo(OutputStream.nullOutputStream());
+            return true;
+        } catch (ZipException | EOFException e) {
+            return false;
+        }
     }
 
     private static final class Input extends InputStream {

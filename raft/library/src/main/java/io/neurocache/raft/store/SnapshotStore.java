@@ -9,10 +9,8 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
@@ -31,24 +29,16 @@ import org.jspecify.annotations.Nullable;
  * may wait for the disk, so do not call them on an event loop.
  */
 public final class SnapshotStore implements Closeable {
-    private static final int COMPARED_BYTES = 4096;
 
     // Holds an open file, which its owner closes.
     private record Source(SnapshotMeta meta, Disk.DiskFile file, long size) {}
 
-    /**
-     * A partly received snapshot. The first {@code end} bytes are stored, which may be less than
-     * its header.
-     */
-    private record Partial(SnapshotMeta meta, Disk.DiskFile file, long end, boolean isWhole) {}
-
     private final Disk disk;
     private final Path directory;
-    private final StorageConfig config;
     private final Path path;
     private final Path writtenPath;
-    private final Path partialPath;
     private final Path damagedPath;
+    private final IncomingSnapshot incoming;
 
     /** Written under the lock but read without it, so that readers never wait for the disk. */
     private volatile @Nullable Source current;
@@ -59,7 +49,6 @@ public final class SnapshotStore implements Closeable {
     /** A replaced snapshot that is still being sent. */
     private @Nullable Source previous;
 
-    private @Nullable Partial partial;
     private boolean isPreviousRead;
     private boolean isCurrentRead;
     private boolean isCurrentVerified;
@@ -68,11 +57,12 @@ public final class SnapshotStore implements Closeable {
     private SnapshotStore(Disk disk, Path directory, StorageConfig config) {
         this.disk = disk;
         this.directory = directory;
-        this.config = config;
         this.path = directory.resolve("raft-" + config.nodeId() + ".snap");
         this.writtenPath = path.resolveSibling(path.getFileName() + ".tmp");
-        this.partialPath = path.resolveSibling(path.getFileName() + ".part");
         this.damagedPath = path.resolveSibling(path.getFileName() + ".damaged");
+        Path partialPath = path.resolveSibling(path.getFileName() + ".part");
+        this.incoming =
+                new IncomingSnapshot(disk, directory, partialPath, config.maxSnapshotBytes());
     }
 
     static SnapshotStore open(Disk disk, Path directory, StorageConfig config) throws IOException {
@@ -88,23 +78,8 @@ public final class SnapshotStore implements Closeable {
                 store.damage = e;
             }
         }
-        if (disk.exists(store.partialPath)) {
-            store.reopenPartial();
-        }
+        store.incoming.reopen();
         return store;
-    }
-
-    /** Reopens a transfer that a crash interrupted. It resumes if the leader still has the file. */
-    private void reopenPartial() throws IOException {
-        Disk.DiskFile file = disk.open(partialPath, Disk.Access.WRITE);
-        try {
-            SnapshotMeta meta = SnapshotHeader.read(partialPath, file).meta();
-            partial = new Partial(meta, file, file.size(), false);
-        } catch (StorageException e) {
-            // Not even the header is complete. Nothing of it was acknowledged.
-            file.close();
-            disk.delete(partialPath);
-        }
     }
 
     private Source source() throws IOException {
@@ -137,7 +112,7 @@ public final class SnapshotStore implements Closeable {
 
     /** Reads the whole snapshot, and returns whether its checksum is correct. */
     public synchronized boolean isIntact() throws IOException {
-        return current == null || isIntact(path);
+        return current == null || DiskStreams.isIntactGzip(disk, path);
     }
 
     /**
@@ -218,7 +193,7 @@ public final class SnapshotStore implements Closeable {
     public InputStream open() throws IOException {
         Disk.DiskFile file = disk.open(path, Disk.Access.READ);
         try {
-            return new GZIPInputStream(DiskStreams.input(file), COMPARED_BYTES);
+            return new GZIPInputStream(DiskStreams.input(file), DiskStreams.GZIP_BUFFER_BYTES);
         } catch (IOException e) {
             file.close();
             throw e;
@@ -263,25 +238,13 @@ public final class SnapshotStore implements Closeable {
 
     private void verifyCurrent() throws IOException {
         if (!isCurrentVerified) {
-            if (damage == null && !isIntact(path)) {
+            if (damage == null && !DiskStreams.isIntactGzip(disk, path)) {
                 damage = StorageException.corrupt(path, 0, "the content has a wrong checksum");
             }
             if (damage != null) {
                 throw damage;
             }
             isCurrentVerified = true;
-        }
-    }
-
-    /** Decompresses a file to verify its checksum. */
-    private boolean isIntact(Path file) throws IOException {
-        try (InputStream json =
-                new GZIPInputStream(
-                        DiskStreams.input(disk.open(file, Disk.Access.READ)), COMPARED_BYTES)) {
-            json.transferTo(OutputStream.nullOutputStream());
-            return true;
-        } catch (ZipException | EOFException e) {
-            return false;
         }
     }
 
@@ -296,110 +259,15 @@ public final class SnapshotStore implements Closeable {
      *     the disk is full; stored data is kept
      */
     public synchronized Event.SnapshotWritten write(Effect.WriteSnapshot piece) throws IOException {
-        byte[] data = piece.data().array();
-        long index = piece.snapshot().lastIncludedIndex();
-        if (piece.offset() + data.length > config.maxSnapshotBytes()) {
-            throw new StorageException(
-                    StorageException.Kind.TOO_LARGE,
-                    "the leader's snapshot exceeds " + config.maxSnapshotBytes() + " bytes");
-        }
-        Partial known = partialOf(piece.snapshot());
-        if (piece.offset() == 0 && (known == null || !isStart(known, data))) {
-            known = begin(data, piece.snapshot());
-        }
-        if (known == null) {
-            return new Event.SnapshotWritten(index, 0);
-        }
-        if (piece.offset() == known.end() && !known.isWhole()) {
-            known.file().write(ByteBuffer.wrap(data), known.end());
-            known = new Partial(known.meta(), known.file(), known.end() + data.length, false);
-            partial = known;
-        }
-        if (piece.done() && !known.isWhole() && piece.offset() + data.length == known.end()) {
-            return new Event.SnapshotWritten(index, completed(known));
-        }
-        return new Event.SnapshotWritten(index, known.end());
-    }
-
-    private @Nullable Partial partialOf(SnapshotMeta meta) {
-        Partial known = partial;
-        return known != null && known.meta().equals(meta) ? known : null;
-    }
-
-    /** Returns whether the stored part starts with the first chunk of the transfer. */
-    private static boolean isStart(Partial known, byte[] data) throws IOException {
-        int compared = Math.min(data.length, COMPARED_BYTES);
-        if (known.end() < data.length) {
-            return false;
-        }
-        byte[] stored = new byte[compared];
-        known.file().read(ByteBuffer.wrap(stored), 0);
-        return Arrays.equals(stored, 0, compared, data, 0, compared);
-    }
-
-    private Partial begin(byte[] data, SnapshotMeta expected) throws IOException {
-        dropPartial();
-        Disk.DiskFile file = disk.open(partialPath, Disk.Access.WRITE);
-        try {
-            file.write(ByteBuffer.wrap(data), 0);
-        } catch (IOException e) {
-            file.close();
-            disk.delete(partialPath);
-            throw e;
-        }
-        Partial begun = new Partial(expected, file, data.length, false);
-        partial = begun;
-        return begun;
-    }
-
-    /**
-     * Syncs and verifies a completely received snapshot. Returns its length, or 0 if it is corrupt.
-     */
-    private long completed(Partial received) throws IOException {
-        received.file().sync();
-        if (!isReceived(received)) {
-            dropPartial();
-            return 0;
-        }
-        partial = new Partial(received.meta(), received.file(), received.end(), true);
-        return received.end();
-    }
-
-    /** Returns whether this is the snapshot that the leader announced, without damage. */
-    private boolean isReceived(Partial received) throws IOException {
-        try {
-            SnapshotMeta found = SnapshotHeader.read(partialPath, received.file()).meta();
-            return found.equals(received.meta()) && isIntact(partialPath);
-        } catch (StorageException e) {
-            return false;
-        }
-    }
-
-    private void dropPartial() throws IOException {
-        if (partial != null) {
-            partial.file().close();
-            partial = null;
-        }
-        disk.delete(partialPath);
+        return incoming.write(piece);
     }
 
     /** Installs the received snapshot. May be called again if the disk was full. */
     synchronized void install(SnapshotMeta meta) throws IOException {
-        Partial received = partial;
-        if (received == null && current().equals(meta)) {
+        if (incoming.isEmpty() && current().equals(meta)) {
             return;
         }
-        if (received == null || !received.isWhole() || !received.meta().equals(meta)) {
-            throw new StorageException(
-                    StorageException.Kind.MISSING_FILE,
-                    partialPath
-                            + " is not a complete snapshot up to entry "
-                            + meta.lastIncludedIndex());
-        }
-        disk.rename(partialPath, path);
-        disk.syncDirectory(directory);
-        received.file().close();
-        partial = null;
+        incoming.moveTo(path, meta);
         openCurrent();
     }
 
@@ -407,10 +275,7 @@ public final class SnapshotStore implements Closeable {
     public synchronized void close() throws IOException {
         close(current);
         close(previous);
-        if (partial != null) {
-            partial.file().close();
-            partial = null;
-        }
+        incoming.close();
         current = null;
         previous = null;
     }

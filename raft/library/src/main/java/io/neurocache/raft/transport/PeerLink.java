@@ -2,9 +2,7 @@ package io.neurocache.raft.transport;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.neurocache.raft.ByteString;
@@ -17,10 +15,8 @@ import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
 import io.neurocache.raft.wire.PeerWriter;
 import io.neurocache.raft.wire.WireException;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * An outgoing connection to another server, for messages to it. The other server sends its messages
  * on a connection of its own, or on this one if it does not know this server's address.
  *
- * <p>It reconnects automatically with exponential backoff. Messages are dropped while it is
- * disconnected or the other side reads too slowly; Raft resends what matters.
+ * <p>Its {@link Dialer} reconnects automatically. Messages are dropped while it is disconnected or
+ * the other side reads too slowly; Raft resends what matters.
  *
  * <p>Both sides send a Hello first. This side repeats it every second and closes the connection
  * after {@value #MAX_UNANSWERED_HELLOS} seconds without any reply. TCP alone would detect the end
@@ -44,9 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerLink {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
-    private static final int CONNECT_MILLIS = 1000;
-    private static final long MIN_WAIT_MILLIS = 50;
-    private static final long MAX_WAIT_MILLIS = 1000;
 
     /** Messages are dropped when more bytes are waiting for the socket. */
     private static final long MAX_PENDING_BYTES = 64L << 20;
@@ -56,35 +49,24 @@ public final class PeerLink {
     /** The number of Hellos without any reply after which the connection is closed. */
     private static final int MAX_UNANSWERED_HELLOS = 3;
 
-    private final Bootstrap bootstrap;
     private final EventLoop loop;
     private final PortPipelines pipelines;
-    private final RandomGenerator random;
-    private final Executor resolver;
     private final Supplier<PeerFrame.Hello> hello;
     private final int from;
     private final int to;
     private final Function<PeerFrame.Hello, String> rejectionOf;
     private final Listener listener;
+    private final Dialer dialer;
     private final ByteSink sink = new ByteSink();
-    private String host = "";
-    private int port;
     private @Nullable FrameConnection connection;
-    private @Nullable Channel connecting;
-    private @Nullable Future<?> reconnect;
     private @Nullable Future<?> nextHello;
     private int unansweredHellos;
-    private long waitMillis = MIN_WAIT_MILLIS;
-    private boolean isResolving;
-    private boolean isClosed;
 
     /** The last valid Hello of the other side. */
     private PeerFrame.@Nullable Hello accepted;
 
     /** Why one side has rejected the other since a valid Hello; empty if none has. */
     private String rejection = "";
-
-    private boolean isFailureLogged;
 
     /** The last warning since a valid Hello, to avoid repeating it. */
     private String lastWarning = "";
@@ -128,93 +110,42 @@ public final class PeerLink {
             Supplier<PeerFrame.Hello> hello,
             Function<PeerFrame.Hello, String> rejectionOf,
             Listener listener) {
-        this.bootstrap = bootstrap.clone(loop);
         this.loop = loop;
         this.pipelines = pipelines;
-        this.random = random;
-        this.resolver = resolver;
         this.hello = hello;
         this.from = hello.get().from();
         this.to = hello.get().to();
         this.rejectionOf = rejectionOf;
         this.listener = listener;
-        configure();
+        this.dialer =
+                new Dialer(
+                        bootstrap.clone(loop).handler(initializer()),
+                        loop,
+                        random,
+                        resolver,
+                        from,
+                        to);
     }
 
     /** Connects to an address, or reconnects if the address has changed. */
-    public void connectTo(String newHost, int newPort) {
-        if (host.equals(newHost) && port == newPort) {
-            return;
-        }
-        boolean isFirst = host.isEmpty();
-        host = newHost;
-        port = newPort;
-        if (isFirst) {
-            resolve();
-        } else {
+    public void connectTo(String host, int port) {
+        if (dialer.setAddress(host, port)) {
             closeOpen();
         }
     }
 
-    private void resolve() {
-        reconnect = null;
-        if (isClosed) {
-            return;
-        }
-        isResolving = true;
-        String name = host;
-        int to = port;
-        resolver.execute(() -> {
-            InetSocketAddress address = new InetSocketAddress(name, to);
-            runOnLoop(() -> resolved(address));
-        });
-    }
-
-    private void runOnLoop(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException e) {
-            log.debug("n{} is shutting down, stopped connecting to n{}", from, to);
-        }
-    }
-
-    private void resolved(InetSocketAddress address) {
-        isResolving = false;
-        if (isClosed) {
-            return;
-        }
-        if (address.isUnresolved()) {
-            connectFailed("unknown host");
-            return;
-        }
-        ChannelFuture attempt = bootstrap.connect(address);
-        connecting = attempt.channel();
-        var _ = attempt.addListener(done -> connected(done));
-    }
-
-    private void configure() {
-        bootstrap
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(
-                        new ChannelInitializer<Channel>() {
-                            @Override
-                            protected void initChannel(Channel channel) {
-                                pipelines.initClient(
-                                        channel,
-                                        host,
-                                        port,
-                                        new Receiver(),
-                                        PeerLink.this::untrusted);
-                            }
-                        });
-    }
-
-    private void connected(Future<?> attempt) {
-        if (!attempt.isSuccess()) {
-            connecting = null;
-            connectFailed(String.valueOf(attempt.cause().getMessage()));
-        }
+    private ChannelInitializer<Channel> initializer() {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                pipelines.initClient(
+                        channel,
+                        dialer.host(),
+                        dialer.port(),
+                        new Receiver(),
+                        PeerLink.this::untrusted);
+            }
+        };
     }
 
     private void untrusted(String reason) {
@@ -225,25 +156,8 @@ public final class PeerLink {
     private void warnOnce(String format, String reason) {
         if (!lastWarning.equals(reason)) {
             lastWarning = reason;
-            log.warn(format, from, to, host, port, reason);
+            log.warn(format, from, to, dialer.host(), dialer.port(), reason);
         }
-    }
-
-    private void connectFailed(String reason) {
-        if (!isFailureLogged) {
-            isFailureLogged = true;
-            log.debug("n{} cannot connect to n{} at {}:{}: {}", from, to, host, port, reason);
-        }
-        scheduleReconnect();
-    }
-
-    private void scheduleReconnect() {
-        if (isClosed || isResolving || reconnect != null || connecting != null) {
-            return;
-        }
-        long wait = waitMillis / 2 + random.nextLong(waitMillis);
-        waitMillis = Math.min(2 * waitMillis, MAX_WAIT_MILLIS);
-        reconnect = loop.schedule(this::resolve, wait, TimeUnit.MILLISECONDS);
     }
 
     /** Returns whether frames can be sent. */
@@ -301,21 +215,16 @@ public final class PeerLink {
 
     /** Closes the connection for good. */
     public void close() {
-        isClosed = true;
-        Future<?> waiting = reconnect;
-        if (waiting != null) {
-            waiting.cancel(false);
-        }
+        dialer.stop();
         closeOpen();
     }
 
     private void closeOpen() {
         FrameConnection open = connection;
-        Channel trying = connecting;
         if (open != null) {
             open.close();
-        } else if (trying != null) {
-            var _ = trying.close();
+        } else {
+            dialer.abortAttempt();
         }
     }
 
@@ -323,8 +232,8 @@ public final class PeerLink {
         @Override
         public void opened(FrameConnection opened) {
             connection = opened;
-            connecting = null;
-            if (isClosed) {
+            dialer.opened();
+            if (dialer.isStopped()) {
                 opened.close();
                 return;
             }
@@ -332,7 +241,7 @@ public final class PeerLink {
             nextHello =
                     loop.scheduleWithFixedDelay(
                             PeerLink.this::sendHello, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
-            log.debug("n{} connected to n{} at {}:{}", from, to, host, port);
+            log.debug("n{} connected to n{} at {}:{}", from, to, dialer.host(), dialer.port());
         }
 
         @Override
@@ -369,8 +278,7 @@ public final class PeerLink {
             rejection = rejectionOf.apply(reply);
             accepted = rejection.isEmpty() ? reply : null;
             if (accepted != null) {
-                waitMillis = MIN_WAIT_MILLIS;
-                isFailureLogged = false;
+                dialer.resetBackoff();
                 lastWarning = "";
                 listener.connected(reply);
             } else {
@@ -408,9 +316,7 @@ public final class PeerLink {
             if (hellos != null) {
                 hellos.cancel(false);
             }
-            // Also if the connection closed before it was authenticated.
-            connecting = null;
-            scheduleReconnect();
+            dialer.disconnected();
         }
     }
 }

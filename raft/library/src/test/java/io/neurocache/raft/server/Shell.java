@@ -119,7 +119,7 @@ final class Shell implements StorageListener, AutoCloseable {
                         Runnable::run,
                         reported::add,
                         reported::add,
-                        event -> driver().completed(event),
+                        event -> driver().replica().completed(event),
                         nowNanos.get());
         return new Driver(
                 config,
@@ -175,7 +175,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     @Override
     public void persisted(long ticket) {
-        reported.add(() -> driver.persisted(ticket));
+        reported.add(() -> driver.replica().persisted(ticket));
     }
 
     @Override
@@ -194,7 +194,7 @@ final class Shell implements StorageListener, AutoCloseable {
     void advance(Duration time) {
         for (long left = time.toNanos(); left > 0; left -= TICK.toNanos()) {
             nowNanos.addAndGet(TICK.toNanos());
-            driver.runGuarded(driver::tick);
+            driver.runGuarded(driver.replica()::tick);
             runLoop();
         }
     }
@@ -241,7 +241,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     /** Returns whether committed entries could not be applied. */
     boolean isBehind() {
-        return driver.isBehind();
+        return driver.replica().isBehind();
     }
 
     Snapshots snapshots() {

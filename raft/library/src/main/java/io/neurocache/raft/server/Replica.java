@@ -1,0 +1,317 @@
+package io.neurocache.raft.server;
+
+import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Effect;
+import io.neurocache.raft.Entry;
+import io.neurocache.raft.Event;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.Leader;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.Payload;
+import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Rejection;
+import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.RaftStorage;
+import io.neurocache.raft.wire.ErrorReply;
+import io.neurocache.raft.wire.PeerFrame;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Raft core together with its storage and state machine: passes events to the core and carries
+ * out its effects in order.
+ *
+ * <p>Its {@link Driver} decides when batches are submitted and output is flushed, and stops the
+ * server if an effect fails. Event loop only.
+ */
+final class Replica {
+    private static final Logger log = LoggerFactory.getLogger(Replica.class);
+
+    private static final ErrorReply STATE_DISK_FULL =
+            RejectionReplies.overloaded("the disk for keys is full");
+
+    private final Driver driver;
+    private final LongSupplier nanoClock;
+    private final RaftStorage storage;
+    private final RaftNode node;
+    private final StateMachine machine;
+    private final Peers peers;
+    private final Snapshots snapshots;
+    private final Proposals proposals;
+    private final MemberChanges changes;
+    private final TickClock ticks;
+    private final StorageHealth storageHealth;
+    private final Applier applier;
+    private final RoundTrips roundTrips;
+    private final RejectionReplies rejectionReplies;
+    private final LeadershipNotifier leadershipNotifier;
+    private boolean isApplyingStalled;
+    private boolean isStepping;
+
+    Replica(
+            RaftServerConfig config,
+            Driver driver,
+            LongSupplier nanoClock,
+            RaftStorage storage,
+            RaftNode node,
+            StateMachine machine,
+            Peers peers,
+            Snapshots snapshots) {
+        this.driver = driver;
+        this.nanoClock = nanoClock;
+        this.storage = storage;
+        this.node = node;
+        this.machine = machine;
+        this.peers = peers;
+        this.snapshots = snapshots;
+        this.proposals = new Proposals(config.raft().maxAppendBytes(), 0, this::step);
+        this.changes =
+                new MemberChanges(
+                        node, peers::addresses, peers::rejectionOf, proposals::nextId, this::step);
+        this.ticks = new TickClock(config, nanoClock.getAsLong());
+        this.storageHealth = new StorageHealth(config, storage);
+        this.applier =
+                new Applier(
+                        config.id(),
+                        storage.log(),
+                        config.raft().maxAppendBytes(),
+                        machine,
+                        proposals,
+                        this::applied);
+        this.roundTrips = new RoundTrips(nanoClock);
+        this.rejectionReplies = new RejectionReplies(node, peers);
+        this.leadershipNotifier = new LeadershipNotifier(node.id(), driver::listener);
+    }
+
+    // ---- Requests.
+
+    /** Adds a command to the current batch, or fails the proposal if a disk cannot take it. */
+    void propose(ByteString command, PendingOperation proposal) {
+        ErrorReply rejection = storageHealth.rejectionOf(command);
+        if (rejection == null && applier.isBehind() && !hasOtherLeader()) {
+            rejection = STATE_DISK_FULL;
+        }
+        if (rejection == null) {
+            proposals.write(command, proposal);
+        } else {
+            proposal.failed(rejection);
+        }
+    }
+
+    private boolean hasOtherLeader() {
+        return node.leader() != HardState.NONE && node.leader() != node.id();
+    }
+
+    /** Adds a linearizable read to the current batch. */
+    void read(Confirmation read) {
+        proposals.read(read);
+    }
+
+    /** Passes the current batches of commands and reads to the core. */
+    void submit() {
+        proposals.submit();
+    }
+
+    /** See {@link Driver#changes}. */
+    @Nullable MemberChanges changes(Confirmation request) {
+        if (node.role() instanceof Leader) {
+            return changes;
+        }
+        request.failed(rejectionReplies.of(Rejection.NOT_LEADER));
+        return null;
+    }
+
+    /** See {@link Driver#roundTripMicros}. */
+    long roundTripMicros(int member) {
+        return roundTrips.micros(member);
+    }
+
+    /** Returns whether committed entries wait for disk space in the state machine. */
+    boolean isBehind() {
+        return applier.isBehind();
+    }
+
+    // ---- Events.
+
+    /** Passes elapsed ticks to the core, and checks deadlines, disks and snapshots. */
+    void tick() {
+        long now = nanoClock.getAsLong();
+        for (int left = ticks.elapsedTicks(now); left > 0; left--) {
+            step(new Event.Ticked());
+        }
+        proposals.expire(now);
+        changes.expire(now);
+        if (storageHealth.hasJustStalled()) {
+            log.warn("n{} t{} log writes are stalled", node.id(), node.currentTerm());
+            step(new Event.StorageStalled());
+        }
+        checkApplying(now);
+        changes.promoteIfDue(now);
+        snapshots.takeIfDue(now, storageHealth.isDiskFull());
+        if (storageHealth.shouldPassLeadership(node.role() instanceof Leader, now)) {
+            changes.passLeadership(now);
+        }
+        driver.listener().ticked(now);
+        driver.scheduleFlush();
+    }
+
+    /** Returns the time until the next tick is due. */
+    long tickNanos() {
+        return ticks.nextNanos(node);
+    }
+
+    /** Retries the backlog, unless a received snapshot is about to replace the state machine. */
+    private void checkApplying(long now) {
+        if (!snapshots.isRestoring()) {
+            applier.retry(now);
+            driver.listener().applied();
+        }
+        boolean stalls = applier.isBehind();
+        if (stalls != isApplyingStalled) {
+            isApplyingStalled = stalls;
+            step(stalls ? new Event.ApplyingStalled() : new Event.ApplyingResumed());
+        }
+    }
+
+    /**
+     * Handles a peer's message. Entries are dropped while the disk is slow or full; the leader
+     * resends them.
+     */
+    void received(Message message) {
+        if (driver.isStopped()) {
+            return;
+        }
+        if (log.isTraceEnabled()) {
+            log.trace("n{} t{} received {}", node.id(), node.currentTerm(), message);
+        }
+        roundTrips.received(message);
+        if (storageHealth.accepts(message)) {
+            step(new Event.Received(message));
+            driver.scheduleFlush();
+        }
+    }
+
+    /** Reports to the core that storage has persisted a ticket. */
+    void persisted(long ticket) {
+        storage.settle(ticket);
+        step(new Event.Persisted(ticket));
+        driver.scheduleFlush();
+    }
+
+    /** Passes the result of another thread's work to the core. */
+    void completed(Event event) {
+        step(event);
+        driver.scheduleFlush();
+    }
+
+    /** Continues after the state machine's content was replaced by a received snapshot. */
+    void restored(SnapshotMeta snapshot) {
+        applier.restored();
+        snapshots.restored(nanoClock.getAsLong());
+        driver.listener().restored(snapshot);
+        step(new Event.SnapshotRestored(snapshot));
+        driver.scheduleFlush();
+    }
+
+    /**
+     * Passes an event to the core and carries out all its effects before the next event. Effects
+     * must not call this method but use the event loop. An exception stops the server, because the
+     * core may then hold a wrong state.
+     */
+    // Below the handling of requests, whose own errors stop nothing.
+    @SuppressWarnings("CatchingUnchecked")
+    private void step(Event event) {
+        Check.invariant(!isStepping, "an event was passed to the core during another event");
+        isStepping = true;
+        try {
+            // Not a stream: an effect may stop the server, and then the others are skipped.
+            for (Effect effect : node.step(event)) {
+                if (driver.isStopped()) {
+                    return;
+                }
+                perform(effect);
+            }
+        } catch (IOException e) {
+            driver.fail("cannot truncate the log to a snapshot: " + e.getMessage());
+        } catch (RuntimeException | Error e) {
+            driver.crashed(e);
+        } finally {
+            isStepping = false;
+        }
+    }
+
+    // ---- Effects.
+
+    private void perform(Effect effect) throws IOException {
+        switch (effect) {
+            case Effect.Send(Message message) -> {
+                roundTrips.sent(message);
+                driver.listener().sent(message);
+                driver.send(message.to(), new PeerFrame.Rpc(message));
+            }
+            case Effect.Persist persist -> storage.persist(persist);
+            case Effect.Apply(List<Entry> entries) -> {
+                applier.apply(entries, nanoClock.getAsLong());
+                driver.listener().applied();
+            }
+            case Effect.Accepted accepted -> {
+                if (!changes.accepted(accepted)) {
+                    proposals.accepted(accepted);
+                }
+            }
+            case Effect.Refused refused ->
+                    rejected(refused.id(), rejectionReplies.of(refused.reason()));
+            case Effect.ReadReady ready -> {
+                if (machine.appliedIndex() >= ready.readIndex()) {
+                    proposals.ready(ready);
+                } else {
+                    rejected(ready.readId(), STATE_DISK_FULL);
+                }
+            }
+            case Effect.ReadSnapshot wanted -> snapshots.read(wanted);
+            case Effect.WriteSnapshot piece -> snapshots.write(piece);
+            case Effect.Restore(SnapshotMeta snapshot) -> {
+                snapshots.restoring();
+                storage.restore(snapshot);
+            }
+            case Effect.Compact(long upTo) -> storage.compact(upTo);
+            case Effect.EntryDamaged(long index) -> snapshots.logDamaged(index);
+            case Effect.BecameLeader became -> leadershipNotifier.publish(became);
+            case Effect.SteppedDown down -> {
+                leadershipNotifier.publish(down);
+                roundTrips.clear();
+                changes.steppedDown(down.cause());
+            }
+            case Effect.LeaderChanged changed -> {
+                leadershipNotifier.publish(changed);
+                changes.leaderChanged(changed.leader());
+            }
+            case Effect.Ignored(Message message, String reason) ->
+                    driver.connections().ignored(message, reason);
+            case Effect.ConfigurationChanged changed -> {
+                leadershipNotifier.publish(changed);
+                peers.setConfiguration(changed.configuration());
+                driver.listener().membersChanged();
+            }
+        }
+    }
+
+    private void applied(Entry entry) {
+        if (entry.payload() instanceof Payload.Reconfigure(var configuration)) {
+            changes.applied(entry.index(), configuration);
+            driver.listener().membersApplied(configuration);
+        }
+        snapshots.applied(entry.sizeBytes());
+    }
+
+    private void rejected(long id, ErrorReply reason) {
+        if (!changes.rejected(id, reason)) {
+            proposals.rejected(id, reason);
+        }
+    }
+}
