@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
@@ -103,13 +104,13 @@ final class PlacementLoad {
     }
 
     private void reportBatch() {
-        List<EdgeRequest.Placed> placed = new ArrayList<>(BATCH);
+        List<PlacedObject> placed = new ArrayList<>(BATCH);
         for (int i = 0; i < BATCH; i++) {
             nextKey = (nextKey + 1) % KEYS;
             byte[] hash = new byte[CacheObject.HASH_BYTES];
             hash[0] = (byte) nextKey;
             placed.add(
-                    new EdgeRequest.Placed(
+                    new PlacedObject(
                             ByteString.utf8("example.com/img/" + nextKey + ".jpg"),
                             new CacheObject(20_000, ByteString.wrap(hash), 1_900_000_000)));
         }

@@ -7,8 +7,10 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Limits;
+import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster.Outcome;
@@ -70,7 +72,7 @@ public final class RaftCatalog implements ObjectCatalog {
     public void place(
             long seenIndex, List<Held> placed, List<String> removed, Consumer<Boolean> callback) {
         // One key that Raft rejects must not block the report of the others.
-        List<EdgeRequest.Placed> objects =
+        List<PlacedObject> objects =
                 placed.stream()
                         .map(RaftCatalog::placed)
                         .filter(object -> Limits.isPurgeName(object.key()))
@@ -85,11 +87,11 @@ public final class RaftCatalog implements ObjectCatalog {
     }
 
     /** Converts a stored object to its Raft representation. */
-    static EdgeRequest.Placed placed(Held held) {
+    static PlacedObject placed(Held held) {
         Content content = held.content();
         ByteString hash = ByteString.wrap(content.digest().sha256());
         CacheObject object = new CacheObject(content.size(), hash, content.expires());
-        return new EdgeRequest.Placed(ByteString.utf8(held.key()), object);
+        return new PlacedObject(ByteString.utf8(held.key()), object);
     }
 
     @Override
@@ -109,10 +111,9 @@ public final class RaftCatalog implements ObjectCatalog {
 
     @Override
     public void touch(List<Use> uses, Consumer<Boolean> callback) {
-        List<EdgeRequest.Touched> touched =
+        List<TouchedObject> touched =
                 uses.stream()
-                        .map(use ->
-                                new EdgeRequest.Touched(ByteString.utf8(use.key()), use.times()))
+                        .map(use -> new TouchedObject(ByteString.utf8(use.key()), use.times()))
                         .filter(use -> Limits.isPurgeName(use.key()))
                         .toList();
         submit(id -> new EdgeRequest.Touch(id, member, touched), callback);

@@ -8,6 +8,7 @@ import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.raft.ByteString;
@@ -95,7 +96,7 @@ class RaftCatalogTest {
         assertEquals(1_900_000_000, place.placed().getFirst().object().expires());
         assertEquals(List.of(ByteString.utf8("b")), place.removed());
         EdgeRequest.Touch touch = assertInstanceOf(EdgeRequest.Touch.class, requests.get(1));
-        assertEquals(List.of(new EdgeRequest.Touched(ByteString.utf8("a"), 3)), touch.touched());
+        assertEquals(List.of(new TouchedObject(ByteString.utf8("a"), 3)), touch.touched());
     }
 
     @Test

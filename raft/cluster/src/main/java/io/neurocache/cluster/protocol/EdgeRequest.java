@@ -6,7 +6,6 @@ import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.JsonText;
 import io.neurocache.raft.wire.WireException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -161,47 +160,6 @@ public sealed interface EdgeRequest extends Request {
         }
     }
 
-    /** An object that an edge holds. */
-    record Placed(ByteString key, CacheObject object) {
-        private static final int ITEMS = 4;
-
-        /** Reads a list in which each object takes four items. */
-        static List<Placed> read(RequestFields fields) throws WireException {
-            List<Object> items = fields.groups("placed", ITEMS);
-            List<Placed> placed = new ArrayList<>(items.size() / ITEMS);
-            for (int i = 0; i < items.size(); i += ITEMS) {
-                if (!(items.get(i) instanceof String key
-                        && items.get(i + 1) instanceof Long size
-                        && items.get(i + 2) instanceof String hash
-                        && items.get(i + 3) instanceof Long expires
-                        && size >= 0
-                        && expires >= 0)) {
-                    throw fields.invalid(
-                            "\"placed\" must list key, size, hash and expiry of each object in"
-                                    + " turn");
-                }
-                placed.add(
-                        new Placed(
-                                fields.name(key),
-                                new CacheObject(size, fields.hash(hash), expires)));
-            }
-            return placed;
-        }
-
-        static void write(ByteSink sink, List<Placed> objects) {
-            sink.ascii(",\"placed\":[");
-            String separator = "";
-            for (Placed each : objects) {
-                JsonText.string(sink.ascii(separator), each.key);
-                sink.ascii(",").number(each.object.size());
-                sink.ascii(",\"").ascii(HexFormat.of().formatHex(each.object.hash().array()));
-                sink.ascii("\",").number(each.object.expires());
-                separator = ",";
-            }
-            sink.write(']');
-        }
-    }
-
     /**
      * Reports which objects an edge has stored and removed recently; servers only. Idempotent.
      *
@@ -211,7 +169,8 @@ public sealed interface EdgeRequest extends Request {
      * @param placed stored objects, at most {@link Limits#MAX_PLACED}
      * @param removed keys of removed objects, at most {@link Limits#MAX_PLACED}
      */
-    record Place(long id, int member, long applied, List<Placed> placed, List<ByteString> removed)
+    record Place(
+            long id, int member, long applied, List<PlacedObject> placed, List<ByteString> removed)
             implements EdgeWrite, Request.ServerWrite {
         /** Copies the lists and checks their sizes. */
         public Place {
@@ -223,7 +182,7 @@ public sealed interface EdgeRequest extends Request {
         }
 
         static Place read(RequestFields fields) throws WireException {
-            List<Placed> placed = Placed.read(fields);
+            List<PlacedObject> placed = PlacedObject.read(fields);
             List<String> texts = fields.has("removed") ? fields.strings("removed") : List.of();
             if (texts == null || texts.size() > Limits.MAX_PLACED) {
                 throw fields.invalid(
@@ -243,7 +202,7 @@ public sealed interface EdgeRequest extends Request {
             RequestText.begin(sink, "place", id);
             RequestText.member(sink, member);
             sink.ascii(",\"applied\":").number(applied);
-            Placed.write(sink, placed);
+            PlacedObject.write(sink, placed);
             RequestText.strings(sink.ascii(",\"removed\":"), removed);
             sink.write('}');
         }
@@ -255,10 +214,8 @@ public sealed interface EdgeRequest extends Request {
      *
      * @param touched at most {@link Limits#MAX_PLACED}
      */
-    record Touch(long id, int member, List<Touched> touched)
+    record Touch(long id, int member, List<TouchedObject> touched)
             implements EdgeWrite, Request.ServerWrite {
-        private static final int ITEMS = 2;
-
         /** Copies the list and checks its size. */
         public Touch {
             touched = List.copyOf(touched);
@@ -266,18 +223,7 @@ public sealed interface EdgeRequest extends Request {
         }
 
         static Touch read(RequestFields fields) throws WireException {
-            List<Object> items = fields.groups("touched", ITEMS);
-            List<Touched> touched = new ArrayList<>(items.size() / ITEMS);
-            for (int i = 0; i < items.size(); i += ITEMS) {
-                if (!(items.get(i) instanceof String key
-                        && items.get(i + 1) instanceof Long times
-                        && times >= 1
-                        && times <= Integer.MAX_VALUE)) {
-                    throw fields.invalid(
-                            "\"touched\" must list key and count of each object in turn");
-                }
-                touched.add(new Touched(fields.name(key), times));
-            }
+            List<TouchedObject> touched = TouchedObject.read(fields);
             return new Touch(fields.id(), fields.member(), touched);
         }
 
@@ -285,23 +231,10 @@ public sealed interface EdgeRequest extends Request {
         public void write(ByteSink sink) {
             RequestText.begin(sink, "touch", id);
             RequestText.member(sink, member);
-            sink.ascii(",\"touched\":[");
-            String separator = "";
-            for (Touched each : touched) {
-                JsonText.string(sink.ascii(separator), each.key);
-                sink.ascii(",").number(each.times);
-                separator = ",";
-            }
-            sink.ascii("]}");
+            TouchedObject.write(sink, touched);
+            sink.write('}');
         }
     }
-
-    /**
-     * The number of requests for an object.
-     *
-     * @param times at least 1
-     */
-    record Touched(ByteString key, long times) {}
 
     /**
      * Replaces all copies of an object by the one on a member's edge: a hard purge of the key and a
@@ -309,9 +242,10 @@ public sealed interface EdgeRequest extends Request {
      *
      * @param member the member whose edge it is
      */
-    record Supersede(long id, int member, Placed placed) implements EdgeWrite, Request.ServerWrite {
+    record Supersede(long id, int member, PlacedObject placed)
+            implements EdgeWrite, Request.ServerWrite {
         static Supersede read(RequestFields fields) throws WireException {
-            List<Placed> placed = Placed.read(fields);
+            List<PlacedObject> placed = PlacedObject.read(fields);
             if (placed.size() != 1) {
                 throw fields.invalid("\"placed\" must contain exactly one object");
             }
@@ -322,7 +256,7 @@ public sealed interface EdgeRequest extends Request {
         public void write(ByteSink sink) {
             RequestText.begin(sink, "supersede", id);
             RequestText.member(sink, member);
-            Placed.write(sink, List.of(placed));
+            PlacedObject.write(sink, List.of(placed));
             sink.write('}');
         }
 

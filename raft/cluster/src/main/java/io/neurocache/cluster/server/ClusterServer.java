@@ -68,9 +68,9 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public void start(ClusterListener listener, @Nullable CacheListener cache) throws IOException {
         raft.start(driver -> {
-            RequestHandler created = new RequestHandler(config, driver, state, listener, cache);
+            RequestHandler created = new RequestHandler(config, driver, state, cache);
             handler = created;
-            return created;
+            return new RaftEventDispatcher(created, listener);
         });
     }
 

@@ -15,16 +15,12 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.MemberEndpoints;
-import io.neurocache.raft.Message;
-import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.ClientReceiver;
 import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.MemberChanges;
 import io.neurocache.raft.server.PortConnection;
-import io.neurocache.raft.server.RaftListener;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
@@ -37,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Serves the requests of clients and of other servers: proposes writes, reads the state, and
  * replies when the cluster has confirmed them. Event loop only.
  */
-final class RequestHandler implements RaftListener, ReplicatedState.Listener {
+final class RequestHandler implements ReplicatedState.Listener {
     /** The size of a chunk for a client; encoded in base64, it is far below the frame limit. */
     private static final int SNAPSHOT_PIECE_BYTES = 1 << 20;
 
@@ -49,7 +45,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     private final Driver driver;
     private final ReplicatedState state;
-    private final ClusterListener listener;
     private final CacheCoordinator caches;
     private final RequestMetrics metrics;
     private final Status status;
@@ -69,11 +64,9 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             ClusterServerConfig config,
             Driver driver,
             ReplicatedState state,
-            ClusterListener listener,
             @Nullable CacheListener cache) {
         this.driver = driver;
         this.state = state;
-        this.listener = listener;
         this.timeoutNanos = config.requestTimeout().toNanos();
         this.maxRequests = config.maxRequests();
         this.metrics = new RequestMetrics(driver.nanoTime());
@@ -105,10 +98,13 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         return metrics;
     }
 
+    CacheCoordinator caches() {
+        return caches;
+    }
+
     // ---- Requests of clients.
 
-    @Override
-    public ClientReceiver connected(PortConnection connection) {
+    ClientReceiver connected(PortConnection connection) {
         return new ClientConnection(this, connection, sink);
     }
 
@@ -267,8 +263,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     // ---- Requests of servers.
 
-    @Override
-    public void receivedRequest(int from, ByteString command) throws WireException {
+    /** Serves a request that another server has forwarded. */
+    void receivedRequest(int from, ByteString command) throws WireException {
         if (!driver.isStopped()) {
             Request request = reader.read(command.backing(), command.offset(), command.length());
             serve(from, request, command);
@@ -326,8 +322,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    @Override
-    public void receivedReply(ByteString reply) throws WireException {
+    /** Handles the leader's reply to a request that this server has forwarded. */
+    void receivedReply(ByteString reply) throws WireException {
         if (!driver.isStopped()) {
             caches.handleReply(ReplyReader.read(reply.backing(), reply.offset(), reply.length()));
         }
@@ -373,81 +369,5 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                     caches.prefetch(prefetch);
             default -> {}
         }
-    }
-
-    @Override
-    public void applied() {
-        caches.applied(state.kv());
-    }
-
-    @Override
-    public void restored(SnapshotMeta snapshot) {
-        caches.restored(snapshot, state.kv(), driver.nanoTime());
-    }
-
-    // ---- Time.
-
-    @Override
-    public void ticked(long nowNanos) {
-        caches.tick(nowNanos);
-        status.refresh();
-        metrics.tick(nowNanos);
-    }
-
-    @Override
-    public void iterationEnding(long nowNanos) {
-        caches.renewLease(state.kv(), nowNanos);
-    }
-
-    // ---- The cluster.
-
-    @Override
-    public void becameLeader(long term) {
-        listener.leaderChanged(term, driver.node().id());
-        caches.becameLeader(driver.nanoTime());
-    }
-
-    @Override
-    public void steppedDown() {
-        caches.steppedDown();
-    }
-
-    @Override
-    public void leaderChanged(long term, int leader) {
-        listener.leaderChanged(term, leader);
-        caches.leaderChanged(driver.nanoTime());
-    }
-
-    @Override
-    public void membersChanged() {
-        listener.membersChanged(status.members());
-        caches.edgesChanged(state.kv());
-    }
-
-    @Override
-    public void membersApplied(Configuration committed) {
-        caches.membersApplied(committed, driver.nanoTime());
-    }
-
-    @Override
-    public void sent(Message message) {
-        listener.sent(message);
-    }
-
-    @Override
-    public void receivedSideChannel(int from, ByteString body) {
-        if (!driver.isStopped()) {
-            listener.receivedSideChannel(from, body);
-        }
-    }
-
-    @Override
-    public void closed() {
-        caches.close();
-    }
-
-    @Override
-    public void failed(String message) {
-        listener.failed(message);
     }
 }

@@ -3,6 +3,8 @@ package io.neurocache.cluster.state;
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.PlacedObject;
+import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import java.util.function.Predicate;
@@ -120,7 +122,7 @@ final class Catalog {
         place.removed().forEach(key -> remove(key, place.member(), place.applied()));
     }
 
-    private void place(long index, int member, EdgeRequest.Placed placed, long applied) {
+    private void place(long index, int member, PlacedObject placed, long applied) {
         CacheEntry known = get(placed.key());
         // A different body under the key: the former holders have another object.
         boolean isSame = known != null && known.object().hash().equals(placed.object().hash());
@@ -134,7 +136,7 @@ final class Catalog {
 
     /** Applies a client's PUT on a member's edge, which replaces all other copies. */
     void supersede(long index, EdgeRequest.Supersede supersede) {
-        EdgeRequest.Placed placed = supersede.placed();
+        PlacedObject placed = supersede.placed();
         drop(CatalogCells.key(placed.key()));
         put(CacheEntry.put(placed.key(), placed.object(), supersede.member(), index));
     }
@@ -153,7 +155,7 @@ final class Catalog {
 
     /** Applies a member's report of request counts. */
     void touch(long index, EdgeRequest.Touch touch) {
-        for (EdgeRequest.Touched touched : touch.touched()) {
+        for (TouchedObject touched : touch.touched()) {
             CacheEntry known = get(touched.key());
             // Skips counts that this entry added before the disk was full and it was retried.
             if (known != null && known.lastUse() < index) {

@@ -21,7 +21,6 @@ import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +32,6 @@ import org.jspecify.annotations.Nullable;
  * nothing and gets the same rejection on every server. Confined to the thread that applies entries.
  */
 public final class KvStateMachine {
-    /** The size of keys and values at which a scan stops; even escaped, they fit into a frame. */
-    public static final int MAX_SCAN_BYTES = 1 << 20;
-
-    private static final int ITEM_OVERHEAD_BYTES = 32;
-    private static final int ENTRY_OVERHEAD_BYTES = 200;
 
     private final KvTable table;
     private final SessionTable sessions;
@@ -326,66 +320,24 @@ public final class KvStateMachine {
     }
 
     /**
-     * Reads keys in order, up to the request's limit and {@link #MAX_SCAN_BYTES}, but at least one.
+     * Reads keys in order, up to the request's limit and {@link ScanPage#MAX_BYTES}, but at least
+     * one.
      *
      * @param readIndex as for {@link #get}
      */
     public Reply scan(KvRequest.Scan scan, long readIndex) {
         Check.state(appliedIndex >= readIndex, "the read index has not been applied");
-        ScanPage page = new ScanPage(scan);
-        // Catalog cells are in the same table, before the first key.
-        boolean isAll = scan.prefix().length() == 0 && scan.after().length() == 0;
-        table.scan(scan.prefix(), isAll ? CatalogCells.END : scan.after(), page);
-        return new Reply.Scanned(page.items, page.more);
+        return ScanPage.ofKeys(table, scan);
     }
 
     /**
-     * Reads catalog entries, up to the request's limit and about {@link #MAX_SCAN_BYTES}.
+     * Reads catalog entries, up to the request's limit and about {@link ScanPage#MAX_BYTES}.
      *
      * @param readIndex as for {@link #get}
      */
     public Reply.Entries entries(EdgeRequest.Entries request, long readIndex) {
         Check.state(appliedIndex >= readIndex, "the read index has not been applied");
-        List<CacheEntry> found = new ArrayList<>();
-        long[] bytes = {0};
-        boolean[] more = {false};
-        catalog.scan(
-                request.prefix(),
-                request.after(),
-                entry -> {
-                    bytes[0] += entry.key().length() + ENTRY_OVERHEAD_BYTES;
-                    more[0] = found.size() == request.limit() || bytes[0] > MAX_SCAN_BYTES;
-                    return !more[0] && found.add(entry);
-                });
-        return new Reply.Entries(found, more[0]);
-    }
-
-    /** Collects items until the page is full. One more item shows that others follow. */
-    private static final class ScanPage implements KvTable.Visitor {
-        private final KvRequest.Scan scan;
-        private final List<Reply.Item> items = new ArrayList<>();
-        private boolean more;
-        private long bytes;
-
-        ScanPage(KvRequest.Scan scan) {
-            this.scan = scan;
-        }
-
-        @Override
-        public boolean visit(KvEntry entry) {
-            bytes += entry.key().length() + ITEM_OVERHEAD_BYTES;
-            bytes += scan.keysOnly() ? 0 : entry.value().length();
-            boolean full =
-                    items.size() == scan.limit() || (!items.isEmpty() && bytes > MAX_SCAN_BYTES);
-            if (full) {
-                more = true;
-                return false;
-            }
-            Content value =
-                    scan.keysOnly() ? new Content.Absent() : new Content.Value(entry.value());
-            items.add(new Reply.Item(entry.key(), value));
-            return true;
-        }
+        return ScanPage.ofEntries(catalog, request);
     }
 
     /**

@@ -75,10 +75,10 @@ public final class Requests {
         return Arbitraries.bytes().array(byte[].class).ofSize(32).map(ByteString::wrap);
     }
 
-    private static Arbitrary<EdgeRequest.Placed> objects() {
+    private static Arbitrary<PlacedObject> objects() {
         Arbitrary<CacheObject> objects =
                 Combinators.combine(ids(), hashes(), ids()).as(CacheObject::new);
-        return Combinators.combine(keys(), objects).as(EdgeRequest.Placed::new);
+        return Combinators.combine(keys(), objects).as(PlacedObject::new);
     }
 
     private static Arbitrary<Request> toldByServers() {
@@ -98,7 +98,7 @@ public final class Requests {
     }
 
     private static Arbitrary<EdgeRequest.Place> placed() {
-        Arbitrary<EdgeRequest.Placed> placed = objects();
+        Arbitrary<PlacedObject> placed = objects();
         return Combinators.combine(
                         ids(),
                         Arbitraries.integers().between(1, 64),
@@ -108,9 +108,9 @@ public final class Requests {
                 .as(EdgeRequest.Place::new);
     }
 
-    private static Arbitrary<EdgeRequest.Touched> touched() {
+    private static Arbitrary<TouchedObject> touched() {
         return Combinators.combine(keys(), Arbitraries.longs().between(1, 1000))
-                .as(EdgeRequest.Touched::new);
+                .as(TouchedObject::new);
     }
 
     public static Arbitrary<Request> all() {

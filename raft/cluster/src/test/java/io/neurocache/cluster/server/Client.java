@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /** A blocking client on an unencrypted socket. For one thread. */
 final class Client implements AutoCloseable {
@@ -73,6 +75,12 @@ final class Client implements AutoCloseable {
         socket.getOutputStream().write(bytes);
     }
 
+    /** Returns text as a frame, in UTF-8. */
+    static byte[] frame(String payload) {
+        byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(4 + bytes.length).putInt(bytes.length).put(bytes).array();
+    }
+
     /** Sends text as a frame. */
     void sendFrame(String text) throws IOException {
         sink.reset();
@@ -85,7 +93,7 @@ final class Client implements AutoCloseable {
     /** Returns the next reply as text. */
     String receiveText() throws IOException {
         byte[] bytes = in.readNBytes(Frames.checked(in.readInt()));
-        return new String(bytes, java.nio.charset.StandardCharsets.UTF_8);
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     Reply receive() throws IOException {

@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
@@ -256,8 +257,7 @@ class PurgeIT {
     void catalogIsReplicatedUntilAPurge() throws Exception {
         int follower = servers.follower();
         CacheObject object = new CacheObject(5, ByteString.wrap(new byte[32]), 1_900_000_000L);
-        List<EdgeRequest.Placed> placed =
-                List.of(new EdgeRequest.Placed(ByteString.utf8("a"), object));
+        List<PlacedObject> placed = List.of(new PlacedObject(ByteString.utf8("a"), object));
         assertInstanceOf(
                 Reply.Written.class,
                 request(follower, id -> new EdgeRequest.Place(id, follower, 0, placed, List.of())));
@@ -286,11 +286,10 @@ class PurgeIT {
     void putReplacesAllOtherCopies() throws Exception {
         int follower = servers.follower();
         CacheObject old = new CacheObject(5, ByteString.wrap(new byte[32]), 1_900_000_000);
-        List<EdgeRequest.Placed> placed =
-                List.of(new EdgeRequest.Placed(ByteString.utf8("a"), old));
+        List<PlacedObject> placed = List.of(new PlacedObject(ByteString.utf8("a"), old));
         request(follower, id -> new EdgeRequest.Place(id, follower, 0, placed, List.of()));
         CacheObject object = new CacheObject(6, ByteString.wrap(new byte[32]), 1_900_000_000);
-        EdgeRequest.Placed put = new EdgeRequest.Placed(ByteString.utf8("a"), object);
+        PlacedObject put = new PlacedObject(ByteString.utf8("a"), object);
         int leader = servers.leader();
         Reply.Purged done =
                 assertInstanceOf(

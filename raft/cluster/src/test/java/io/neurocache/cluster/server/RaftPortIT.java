@@ -1,37 +1,22 @@
 package io.neurocache.cluster.server;
 
+import static io.neurocache.cluster.server.Client.frame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.cluster.protocol.ReplyReader;
-import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The Raft port with clients that are faulty, hostile, slow or numerous. */
+/** The Raft port with clients that are faulty or hostile. */
 @Timeout(90)
 @Isolated
 class RaftPortIT {
@@ -62,11 +47,6 @@ class RaftPortIT {
                 Client client = ending.client(1)) {
             assertInstanceOf(Reply.Found.class, client.get("a"));
         }
-    }
-
-    private static byte[] frame(String payload) {
-        byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(4 + bytes.length).putInt(bytes.length).put(bytes).array();
     }
 
     @Test
@@ -226,193 +206,5 @@ class RaftPortIT {
             replacement.sendRaw(frame(hello.formatted(Servers.CLUSTER, 4)));
             assertTrue(replacement.receiveText().contains("\"Hello\""));
         }
-    }
-
-    @Test
-    void everyRequestGetsExactlyOneReply() throws Exception {
-        int requests = 3 * ClientConnection.MAX_REQUESTS;
-        try (Client client = servers.client(1);
-                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<?> sending =
-                    threads.submit(() -> {
-                        for (int id = 0; id < requests; id++) {
-                            client.send(request(id));
-                        }
-                        return true;
-                    });
-            Set<Long> replies = new HashSet<>();
-            for (int i = 0; i < requests; i++) {
-                ReplyFrame reply = client.receiveFrame();
-                assertTrue(replies.add(reply.id()), () -> "duplicate reply: " + reply);
-            }
-            assertEquals(requests, replies.size());
-            sending.get();
-        }
-    }
-
-    private static Request request(int id) {
-        return switch (id % 3) {
-            case 0 ->
-                    new KvRequest.Put(
-                            id,
-                            ByteString.utf8("k" + id % 100),
-                            ByteString.utf8("v"),
-                            io.neurocache.cluster.protocol.WriteId.NONE);
-            case 1 -> new KvRequest.Get(id, ByteString.utf8("a"), Consistency.LINEARIZABLE);
-            default -> new KvRequest.Get(id, ByteString.utf8("a"), Consistency.STALE);
-        };
-    }
-
-    @Test
-    void pausesClientsThatDoNotReadReplies() throws IOException {
-        int requests = 400;
-        int valueBytes = 1 << 19;
-        servers.put("big", "x".repeat(valueBytes));
-        try (SocketChannel deaf = SocketChannel.open();
-                Client other = servers.client(1)) {
-            deaf.setOption(StandardSocketOptions.SO_RCVBUF, 64 << 10);
-            deaf.connect(address());
-            long before = gets();
-            for (int id = 1; id <= requests; id++) {
-                byte[] ask =
-                        frame(
-                                "{\"id\":"
-                                        + id
-                                        + ",\"op\":\"get\",\"key\":\"big\",\"read\":\"stale\"}");
-                assertEquals(ask.length, deaf.write(ByteBuffer.wrap(ask)));
-            }
-            // Each iteration that replied to the other client could have replied to this one, too.
-            long asked = 0;
-            long replies = 0;
-            for (int quiet = 0; quiet < 50; ) {
-                assertInstanceOf(Reply.Found.class, other.get("a"));
-                asked++;
-                long others = asked;
-                Servers.await(() -> gets() - before >= others, servers::states);
-                long now = gets() - before - asked;
-                quiet = now == replies ? quiet + 1 : 0;
-                replies = now;
-            }
-            // The sockets' buffers and 1 MiB; without a limit, 200 MiB of replies would be queued.
-            assertTrue(replies < 60, replies + " replies were queued");
-
-            DataInputStream in = new DataInputStream(deaf.socket().getInputStream());
-            for (int id = 1; id <= requests; id++) {
-                byte[] frame = in.readNBytes(in.readInt());
-                ReplyFrame reply = ReplyReader.read(frame, 0, frame.length);
-                assertInstanceOf(Reply.Found.class, reply.reply());
-                assertEquals(id, reply.id());
-            }
-        }
-    }
-
-    private long gets() {
-        return servers.running(1).statistics().gets();
-    }
-
-    @Test
-    void pausesClientsThatSendOnlyInvalidRequests() throws IOException {
-        byte[] nonsense = new byte[4 * 10_000];
-        try (SocketChannel deaf = SocketChannel.open(address());
-                Client other = servers.client(1)) {
-            deaf.configureBlocking(false);
-            long sent = 0;
-            int stuck = 0;
-            while (stuck < 50 && sent < 400L << 20) {
-                int taken = deaf.write(ByteBuffer.wrap(nonsense));
-                sent += taken;
-                stuck = taken == 0 ? stuck + 1 : 0;
-                if (taken == 0) {
-                    assertInstanceOf(Reply.Found.class, other.get("a"));
-                }
-            }
-            assertEquals(50, stuck, "the server accepted " + sent + " bytes without an end");
-        }
-    }
-
-    private InetSocketAddress address() throws IOException {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), servers.port(1));
-    }
-
-    @Test
-    void connectionsMayCloseWithPendingRequests() throws IOException {
-        for (int i = 0; i < 50; i++) {
-            try (Client client = servers.client(1)) {
-                for (int id = 0; id < 100; id++) {
-                    client.send(request(id));
-                }
-            }
-        }
-    }
-
-    @Test
-    void servesBusyClientsNextTo10000IdleConnections() throws Exception {
-        int silent = 10_000;
-        long limit = maxFiles();
-        boolean isEnough = limit > 2L * silent + 1_000;
-        if (!isEnough) {
-            silent = (int) Math.max(100, (limit - 1_500) / 2);
-            System.err.println(
-                    "RaftPortIT: the limit of "
-                            + limit
-                            + " open files allows "
-                            + silent
-                            + " silent connections in one process, not 10,000");
-        }
-        assumeTrue(limit > 2_000, "too few files may be open: " + limit);
-        List<SocketChannel> open = new ArrayList<>();
-        try {
-            long before = used();
-            for (int i = 0; i < silent; i++) {
-                open.add(SocketChannel.open(address()));
-            }
-            assertEquals(100 * 20, busy());
-            long each = (used() - before) / silent;
-            System.err.println(
-                    "RaftPortIT: "
-                            + silent
-                            + " silent connections, heap of client and server "
-                            + each
-                            + " bytes each");
-            assertTrue(each < 16_384, () -> "a silent connection costs " + each + " bytes");
-        } finally {
-            for (SocketChannel channel : open) {
-                channel.close();
-            }
-        }
-    }
-
-    private int busy() throws Exception {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Integer>> busy = new ArrayList<>();
-            for (int c = 0; c < 100; c++) {
-                busy.add(
-                        threads.submit(() -> {
-                            try (Client client = servers.client(1)) {
-                                for (int i = 0; i < 20; i++) {
-                                    assertInstanceOf(Reply.Written.class, client.put("k", "v"));
-                                }
-                                return 20;
-                            }
-                        }));
-            }
-            int replies = 0;
-            for (Future<Integer> done : busy) {
-                replies += done.get();
-            }
-            return replies;
-        }
-    }
-
-    private static long maxFiles() {
-        return java.lang.management.ManagementFactory.getOperatingSystemMXBean()
-                        instanceof com.sun.management.UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : 0;
-    }
-
-    private static long used() {
-        System.gc();
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 }

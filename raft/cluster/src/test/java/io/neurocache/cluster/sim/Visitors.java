@@ -3,6 +3,7 @@ package io.neurocache.cluster.sim;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.RandomRequests;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
@@ -143,7 +144,7 @@ final class Visitors {
         @Nullable SimulatedServer server = host.server();
         if (server != null) {
             ByteString key = ByteString.utf8("object-" + random.nextInt(3));
-            List<EdgeRequest.Placed> placed = List.of(new EdgeRequest.Placed(key, OBJECT));
+            List<PlacedObject> placed = List.of(new PlacedObject(key, OBJECT));
             host.run(() ->
                     server.sendToLeader(
                             id ->

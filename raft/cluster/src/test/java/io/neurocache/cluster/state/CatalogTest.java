@@ -12,7 +12,9 @@ import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import java.io.IOException;
@@ -33,9 +35,9 @@ class CatalogTest {
     }
 
     private void place(long index, int member, int version, String... keys) {
-        List<EdgeRequest.Placed> placed = new ArrayList<>();
+        List<PlacedObject> placed = new ArrayList<>();
         for (String key : keys) {
-            placed.add(new EdgeRequest.Placed(ByteString.utf8(key), object(version)));
+            placed.add(new PlacedObject(ByteString.utf8(key), object(version)));
         }
         catalog.place(index, new EdgeRequest.Place(0, member, index - 1, placed, List.of()));
     }
@@ -48,13 +50,13 @@ class CatalogTest {
     }
 
     private void put(long index, int member, int version, String key) {
-        EdgeRequest.Placed placed = new EdgeRequest.Placed(ByteString.utf8(key), object(version));
+        PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version));
         catalog.supersede(index, new EdgeRequest.Supersede(0, member, placed));
     }
 
     /** Applies a member's report of an object that it saw at an applied index. */
     private void place(long index, int member, long applied, int version, String key) {
-        EdgeRequest.Placed placed = new EdgeRequest.Placed(ByteString.utf8(key), object(version));
+        PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version));
         catalog.place(index, new EdgeRequest.Place(0, member, applied, List.of(placed), List.of()));
     }
 
@@ -105,8 +107,7 @@ class CatalogTest {
         place(1, 1, 1, "a");
         catalog.touch(
                 2,
-                new EdgeRequest.Touch(
-                        0, 1, List.of(new EdgeRequest.Touched(ByteString.utf8("a"), 5))));
+                new EdgeRequest.Touch(0, 1, List.of(new TouchedObject(ByteString.utf8("a"), 5))));
         place(3, 2, 2, "a");
         CacheEntry entry = catalog.get(ByteString.utf8("a"));
         assertNotNull(entry);
@@ -165,8 +166,7 @@ class CatalogTest {
     void sumsAccessCounts() {
         place(1, 1, 1, "a");
         EdgeRequest.Touch touch =
-                new EdgeRequest.Touch(
-                        0, 1, List.of(new EdgeRequest.Touched(ByteString.utf8("a"), 5)));
+                new EdgeRequest.Touch(0, 1, List.of(new TouchedObject(ByteString.utf8("a"), 5)));
         catalog.touch(2, touch);
         catalog.touch(3, touch);
         // Like a retry after the disk was full.
@@ -215,9 +215,9 @@ class CatalogTest {
         for (int i = 0; i < 100; i++) {
             place(1 + i, 1, 1, "k" + i);
         }
-        List<EdgeRequest.Touched> used =
+        List<TouchedObject> used =
                 IntStream.range(0, 50)
-                        .mapToObj(i -> new EdgeRequest.Touched(ByteString.utf8("k" + 2 * i), 1))
+                        .mapToObj(i -> new TouchedObject(ByteString.utf8("k" + 2 * i), 1))
                         .toList();
         catalog.touch(200, new EdgeRequest.Touch(0, 1, used));
         for (int i = 0; i < 30; i++) {
