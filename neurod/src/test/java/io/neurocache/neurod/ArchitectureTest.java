@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Limits for the whole project. */
@@ -26,6 +27,19 @@ class ArchitectureTest {
     @Test
     void noFileIsLongerThanTheLimit() throws IOException {
         Map<String, Integer> tooLong = lines();
+        tooLong.values().removeIf(lines -> lines <= MAX_LINES);
+        assertEquals(Map.of(), tooLong, "split these files");
+    }
+
+    /** Raft has a stricter limit: it includes tests, comments and blank lines. */
+    @Test
+    void noFileOfRaftIsLongerThanTheLimitInAllLines() throws IOException {
+        Map<Path, Integer> tooLong = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(PROJECT.resolve("raft"))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+                tooLong.put(PROJECT.relativize(file), Files.readAllLines(file).size());
+            }
+        }
         tooLong.values().removeIf(lines -> lines <= MAX_LINES);
         assertEquals(Map.of(), tooLong, "split these files");
     }
