@@ -28,9 +28,6 @@ public final class BPlusTree implements AutoCloseable {
     /** The maximum length of a value in bytes. */
     public static final int MAX_VALUE_BYTES = 16 << 20;
 
-    /** The mark of a file that was not closed cleanly. */
-    public static final long NO_MARK = -1;
-
     private final Pages pages;
     private final TreeWriter writer;
     private long count;
@@ -62,27 +59,22 @@ public final class BPlusTree implements AutoCloseable {
     }
 
     /**
-     * Opens a tree that was closed cleanly with this mark, and clears the mark. Creates an empty
-     * tree if there is none.
+     * Opens a tree that was closed cleanly with this mark, and clears the mark. Reads the whole
+     * file. Returns null if it has another mark or none, or if it is damaged.
      *
      * @param mark the value that was passed to {@link #closeCleanly}, at least 0
-     * @throws IOException as for {@link #create}
+     * @throws IOException if the file cannot be read
      */
-    public static BPlusTree openMarked(Path file, long mark) throws IOException {
+    public static @Nullable BPlusTree openMarked(Path file, long mark) throws IOException {
         Check.argument(mark >= 0, "a mark must not be negative", mark);
         Pages pages = Pages.openExisting(file);
         Header header = Header.take(pages, mark);
         if (header == null) {
             pages.close();
-            return create(file);
+            return null;
         }
         pages.resume(header.pageCount(), header.firstFree(), header.freeCount(), header.epoch());
         return new BPlusTree(pages, header.root(), header.count());
-    }
-
-    /** Returns the mark of a file without opening the tree; {@link #NO_MARK} if there is none. */
-    public static long markOf(Path file) throws IOException {
-        return Header.markOf(file);
     }
 
     // ---- Reading.

@@ -69,12 +69,13 @@ final class StateMachineFiles implements AutoCloseable {
         try (InputStream first = Files.newInputStream(rest);
                 InputStream second = Files.newInputStream(rest)) {
             SnapshotMeta meta = KvStateMachine.readMeta(new GZIPInputStream(first));
-            TreeTable table =
-                    belongsTo(stored, meta)
-                            ? TreeTable.openMarked(
-                                    directory.resolve(KEPT_TABLE), meta.lastIncludedIndex())
-                            : null;
+            if (!belongsTo(stored, meta)) {
+                return null;
+            }
+            Path file = directory.resolve(KEPT_TABLE);
+            TreeTable table = TreeTable.openMarked(file, meta.lastIncludedIndex());
             if (table == null) {
+                log.warn("{} is damaged, rebuilding the keys from snapshot and log", file);
                 return null;
             }
             tables.addLast(table);

@@ -52,9 +52,8 @@ public final class TreeTable implements KvTable, AutoCloseable {
      * the mark so that it can be opened only once. Returns null if there is no such table.
      */
     public static @Nullable TreeTable openMarked(Path file, long mark) throws IOException {
-        return BPlusTree.markOf(file) == mark
-                ? new TreeTable(file, BPlusTree.openMarked(file, mark))
-                : null;
+        BPlusTree tree = BPlusTree.openMarked(file, mark);
+        return tree == null ? null : new TreeTable(file, tree);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.neurocache.cluster.btree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -142,9 +144,8 @@ final class BPlusTreeProperties {
             }
             long mark = random.nextInt(1000);
             tree.closeCleanly(mark);
-            assertEquals(mark, BPlusTree.markOf(file));
-            tree = BPlusTree.openMarked(file, mark);
-            assertEquals(BPlusTree.NO_MARK, BPlusTree.markOf(file));
+            tree = Objects.requireNonNull(BPlusTree.openMarked(file, mark));
+            assertNull(BPlusTree.openMarked(file, mark));
         }
 
         private void compareScan() {

@@ -190,20 +190,17 @@ class BPlusTreeTest {
     }
 
     @Test
-    void fileWithoutTheMarkOpensEmpty() throws IOException {
+    void fileWithoutTheMarkDoesNotOpen() throws IOException {
         BPlusTree tree = BPlusTree.create(file());
         tree.put(bytes("a"), bytes("1"));
         tree.close();
-        assertEquals(BPlusTree.NO_MARK, BPlusTree.markOf(file()));
-        assertEquals(BPlusTree.NO_MARK, BPlusTree.markOf(directory.resolve("none")));
+        assertNull(BPlusTree.openMarked(file(), 7));
+        assertNull(BPlusTree.openMarked(directory.resolve("none"), 7));
 
-        tree = BPlusTree.openMarked(file(), 5);
-        assertEquals(0, tree.count());
+        tree = BPlusTree.create(file());
         tree.put(bytes("a"), bytes("1"));
         tree.closeCleanly(6);
-        try (BPlusTree other = BPlusTree.openMarked(file(), 5)) {
-            assertEquals(0, other.count());
-        }
+        assertNull(BPlusTree.openMarked(file(), 7));
     }
 
     @Test
@@ -214,7 +211,7 @@ class BPlusTreeTest {
         try (RandomAccessFile raw = new RandomAccessFile(file().toFile(), "rw")) {
             raw.setLength(raw.length() - 1);
         }
-        assertEquals(BPlusTree.NO_MARK, BPlusTree.markOf(file()));
+        assertNull(BPlusTree.openMarked(file(), 7));
     }
 
     @Test
@@ -229,7 +226,7 @@ class BPlusTreeTest {
                 raw.seek(at);
                 raw.write(old ^ 4);
             }
-            assertEquals(BPlusTree.NO_MARK, BPlusTree.markOf(file()), "byte " + at);
+            assertNull(BPlusTree.openMarked(file(), 7), "byte " + at);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -144,6 +145,20 @@ class CleanStopIT {
                 damaged[damaged.length / 2] ^= 1;
             }
             Files.write(kept(servers, name), damaged);
+            servers.start(1);
+            assertAllThere(servers);
+        }
+    }
+
+    @Test
+    void valueThatTheDiskHasChangedIsNotServed() throws IOException {
+        try (Servers servers = Servers.started(directory, 1)) {
+            fill(servers);
+            servers.stop(1);
+            Path tree = kept(servers, "kept.tree");
+            String bytes = Files.readString(tree, StandardCharsets.ISO_8859_1);
+            assertTrue(bytes.contains("v42"));
+            Files.writeString(tree, bytes.replace("v42", "v43"), StandardCharsets.ISO_8859_1);
             servers.start(1);
             assertAllThere(servers);
         }
