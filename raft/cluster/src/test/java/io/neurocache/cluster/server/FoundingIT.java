@@ -184,18 +184,17 @@ class FoundingIT {
     }
 
     @Test
-    void rejectsADamagedBootstrapRecord() throws IOException {
+    void startsWithoutADamagedBootstrapRecord() throws IOException {
         try (Servers servers = new Servers(directory, 1)) {
-            configure(servers, "test", 1);
             servers.start(1);
+            servers.put("before", "1");
             servers.stop(1);
             Path record = servers.directory(1).resolve("founded");
-            byte[] bytes = Files.readAllBytes(record);
-            for (int at = 0; at < bytes.length; at++) {
-                byte[] wrong = bytes.clone();
-                wrong[at] ^= 1;
-                Files.write(record, wrong);
-                assertRejected(servers, "is corrupt");
+            Files.writeString(record, Files.readString(record).replace("members 1", "members 3"));
+            servers.start(1);
+            servers.leader();
+            try (Client client = servers.client(1)) {
+                assertInstanceOf(Reply.Found.class, client.get("before"));
             }
         }
     }

@@ -4,6 +4,7 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.StableLog;
+import io.neurocache.raft.store.BootstrapRecord;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.SnapshotStore;
@@ -54,6 +55,13 @@ record ServerFiles(RaftServerConfig config, Environment environment, StateMachin
                     config.id(),
                     damage,
                     opened.log().lastIndex());
+        }
+        if (BootstrapRecord.deleteIfDamaged(environment.disk(), config.directory())) {
+            log.warn(
+                    "n{} the disk has damaged the list of initial members in {}, continuing without"
+                            + " it",
+                    config.id(),
+                    config.directory());
         }
         SnapshotStore snapshots = opened.snapshots();
         try {

@@ -42,6 +42,19 @@ public record BootstrapRecord(
     }
 
     /**
+     * Deletes the record if the disk has damaged it, and returns whether it did. It holds no vote
+     * and no entry, so the server can do without it, like one that was added to its cluster.
+     */
+    public static boolean deleteIfDamaged(Disk disk, Path directory) throws IOException {
+        Path file = directory.resolve(NAME);
+        boolean isDamaged = disk.exists(file) && CheckedText.read(disk, file) == null;
+        if (isDamaged) {
+            disk.delete(file);
+        }
+        return isDamaged;
+    }
+
+    /**
      * Compares the settings of a server with the record. Creates the record if there is none and
      * the log is empty.
      *
@@ -76,11 +89,9 @@ public record BootstrapRecord(
                     directory + " belongs to cluster " + found.cluster + ", not to " + cluster);
         }
         // Once the log has a configuration, it decides who votes. The settings matter only before,
-        // but
-        // should name another member: if not, they may be those of another cluster. The server may
-        // have missed changes. A log that is being repaired may lack the configuration, and the
-        // server
-        // cannot be elected.
+        // but should name another member: if not, they may be those of another cluster. The server
+        // may have missed changes. A log that is being repaired may lack the configuration, and
+        // the server cannot be elected.
         long known = configured.all().stream().filter(present::contains).count();
         boolean agrees =
                 !isConfigured
@@ -127,7 +138,7 @@ public record BootstrapRecord(
         String text = CheckedText.read(disk, file);
         int membersAt = text == null ? -1 : text.lastIndexOf(MEMBERS);
         if (text == null || !text.startsWith(HEAD) || membersAt < HEAD.length()) {
-            throw StorageException.corrupt(file, 0, "its checksum differs");
+            throw StorageException.corrupt(file, 0, "it is not a list of initial members");
         }
         int learnersAt = text.indexOf(LEARNERS, membersAt);
         int votersEnd = learnersAt < 0 ? text.length() : learnersAt;

@@ -60,14 +60,17 @@ final class DamagedLog {
 
     /** Reads a header, or derives what is needed to read the records if it is damaged. */
     private SegmentHeader header(Path path, Disk.DiskFile file, int generation) throws IOException {
+        SegmentHeader derived =
+                new SegmentHeader(
+                        state.logId(), generation, 1, 0, Math.toIntExact(file.size()), false);
         try {
-            return SegmentHeader.read(path, file);
+            SegmentHeader header = SegmentHeader.read(path, file);
+            return header.generation() == generation ? header : derived;
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.CORRUPT) {
                 throw e;
             }
-            return new SegmentHeader(
-                    state.logId(), generation, 1, 0, Math.toIntExact(file.size()), false);
+            return derived;
         }
     }
 

@@ -145,9 +145,14 @@ final class LogRecovery {
         for (int i = generations.size() - 1; i >= 0 && generations.get(i) == expected; i--) {
             Path path = Segments.path(directory, expected);
             SegmentHeader header = readHeader(path);
-            if (header.logId() != state.logId() || header.generation() != expected) {
+            if (header.logId() != state.logId()) {
                 throw new StorageException(
                         StorageException.Kind.FOREIGN_FILE, path + " belongs to a different log");
+            }
+            if (header.generation() != expected) {
+                // A recycled segment whose new header the disk has lost.
+                throw StorageException.corrupt(
+                        path, 0, "it has the header of segment " + header.generation());
             }
             segments.addFirst(new Segment(path, header));
             if (header.isRestart()) {

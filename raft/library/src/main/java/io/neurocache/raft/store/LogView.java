@@ -126,6 +126,12 @@ final class LogView implements StableLog {
                         reader.path(), reader.position(), "missing record of entry " + index);
             }
             if (!record.isSeal() && record.index() == index) {
+                if (record.term() != map.term(index)) {
+                    throw StorageException.corrupt(
+                            reader.path(),
+                            reader.position(),
+                            "a replaced record of entry " + index);
+                }
                 Entry entry = reader.entry(record);
                 if (!entries.isEmpty() && bytes + entry.sizeBytes() > maxBytes) {
                     return maxBytes;

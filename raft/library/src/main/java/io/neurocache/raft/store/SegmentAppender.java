@@ -188,13 +188,15 @@ final class SegmentAppender implements Closeable {
      * state, because the disk may lose both the last entries and the seal.
      */
     void seal() throws IOException {
-        if (isSealed() || end() > header.segmentBytes() - 2 * LogRecord.HEAD_BYTES) {
-            // The space for one more head is reserved for the record that ends the segment.
+        if (isSealed()) {
             return;
         }
-        beginBatch();
-        putRecord(LogRecord.SEAL, lastIndex, lastTerm, ByteString.EMPTY);
-        flush();
+        // The space for one more head is reserved for the record that ends the segment.
+        if (roomBytes() >= 2 * LogRecord.HEAD_BYTES) {
+            beginBatch();
+            putRecord(LogRecord.SEAL, lastIndex, lastTerm, ByteString.EMPTY);
+            flush();
+        }
         diskFullRetry.untilSpaceIsAvailable(() -> state.keepEnd(lastIndex, lastTerm));
         isSealed = true;
     }

@@ -67,13 +67,18 @@ record SegmentHeader(
     static SegmentHeader read(Path path, Disk.DiskFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocateDirect(USED_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(bytes, 0);
-        if (bytes.hasRemaining() || bytes.getLong(0) != MAGIC) {
+        if (bytes.hasRemaining()) {
             throw new StorageException(
                     StorageException.Kind.FOREIGN_FILE,
                     path + " is not a log segment; it was not changed");
         }
+        if (bytes.getLong(0) != MAGIC) {
+            throw StorageException.corrupt(path, 0, "it does not start like a log segment");
+        }
         int version = bytes.getInt(8);
-        if (version != FORMAT_VERSION) {
+        // If the checksum fits our version, the disk has damaged the version.
+        boolean fits = bytes.getInt(CRC_OFFSET) == crc(bytes.putInt(8, FORMAT_VERSION));
+        if (version != FORMAT_VERSION && !fits) {
             throw new StorageException(
                     StorageException.Kind.OTHER_VERSION,
                     path
@@ -83,7 +88,7 @@ record SegmentHeader(
                             + FORMAT_VERSION
                             + " is supported");
         }
-        if (bytes.getInt(CRC_OFFSET) != crc(bytes)) {
+        if (version != FORMAT_VERSION || !fits) {
             throw StorageException.corrupt(path, 0, "the header has a wrong checksum");
         }
         SegmentHeader header =

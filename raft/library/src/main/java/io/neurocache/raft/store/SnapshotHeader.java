@@ -68,33 +68,35 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
                 || fixed.get(3) != FLAG_EXTRA
                 || fixed.get(12) != 'N'
                 || fixed.get(13) != 'C') {
-            throw new StorageException(
-                    StorageException.Kind.FOREIGN_FILE,
-                    path + " is not a snapshot of a node; it was not changed");
+            throw StorageException.corrupt(path, 0, "it does not start like a snapshot");
         }
-        if (fixed.getInt(FIXED_BYTES) != FORMAT_VERSION) {
+        int version = fixed.getInt(FIXED_BYTES);
+        int end = FIXED_BYTES + Short.toUnsignedInt(fixed.getShort(14));
+        ByteBuffer bytes = ByteBuffer.allocate(end).order(ByteOrder.LITTLE_ENDIAN);
+        file.read(bytes, 0);
+        // If the checksum fits our version, the disk has damaged the version.
+        boolean fits = !bytes.hasRemaining() && fitsOurVersion(bytes, end);
+        if (version != FORMAT_VERSION && !fits) {
             throw new StorageException(
                     StorageException.Kind.OTHER_VERSION,
                     path
                             + " has snapshot format "
-                            + fixed.getInt(FIXED_BYTES)
+                            + version
                             + ", but only format "
                             + FORMAT_VERSION
                             + " is supported");
         }
-        int end = FIXED_BYTES + Short.toUnsignedInt(fixed.getShort(14));
-        ByteBuffer bytes = ByteBuffer.allocate(end).order(ByteOrder.LITTLE_ENDIAN);
-        file.read(bytes, 0);
-        if (bytes.hasRemaining() || !isRight(bytes, end)) {
+        if (version != FORMAT_VERSION || !fits) {
             throw StorageException.corrupt(path, FIXED_BYTES, "the header has a wrong checksum");
         }
         return decoded(bytes, path);
     }
 
-    private static boolean isRight(ByteBuffer bytes, int end) {
+    private static boolean fitsOurVersion(ByteBuffer bytes, int end) {
         int crcOffset = end - Integer.BYTES;
         return crcOffset >= FIXED_BYTES + META_BYTES
-                && bytes.getInt(crcOffset) == crc(bytes, crcOffset);
+                && bytes.getInt(crcOffset)
+                        == crc(bytes.putInt(FIXED_BYTES, FORMAT_VERSION), crcOffset);
     }
 
     private static SnapshotHeader decoded(ByteBuffer bytes, Path path) throws StorageException {

@@ -141,13 +141,60 @@ class CorruptionTest {
         int repaired = 0;
         for (int generation = 1; generation <= 2; generation++) {
             String name = Segments.path(directory, generation).getFileName().toString();
-            for (int position = 12; position < usedBytes(name); position += 37) {
+            for (int position = 0; position < usedBytes(name); position += 37) {
                 MemoryDisk damaged = disk.copy();
                 damaged.flip(name, position, 1);
                 repaired += isRepairing(damaged, "byte " + position + " of " + name) ? 1 : 0;
             }
         }
         assertTrue(repaired > 300, "repaired " + repaired);
+    }
+
+    @Test
+    void damagedMagicNumberOrVersionIsRepairable() throws IOException {
+        for (String name : List.of("log-0000000002.seg", "raft-1.snap")) {
+            for (int position : List.of(0, name.endsWith("seg") ? 8 : 16)) {
+                MemoryDisk damaged = disk.copy();
+                damaged.flip(name, position, 1);
+                assertTrue(isRepairing(damaged, "byte " + position + " of " + name));
+            }
+        }
+    }
+
+    @Test
+    void headerOfAnEarlierSegmentIsRepairable() throws IOException {
+        byte[] bytes = disk.bytes("log-0000000002.seg");
+        System.arraycopy(disk.bytes("log-0000000001.seg"), 0, bytes, 0, SegmentHeader.BYTES);
+        disk.put("log-0000000002.seg", bytes);
+        assertTrue(isRepairing(disk, "a lost header"));
+    }
+
+    @Test
+    void misdirectedRecordOfAReplacedEntryIsNotRead() throws IOException {
+        MemoryDisk fresh = new MemoryDisk();
+        String name = "log-0000000001.seg";
+        int size = LogRecord.sizeBytes(40);
+        try (TestStorage storage = TestStorage.open(fresh, directory)) {
+            storage.append(entries(1, 1, 1, 40));
+            byte[] replaced = fresh.bytes(name);
+            storage.append(entries(2, 1, 1, 40));
+            byte[] bytes = fresh.bytes(name);
+            for (int at = SegmentHeader.BYTES; at < SegmentHeader.BYTES + size; at++) {
+                fresh.flip(name, at + size, bytes[at + size] ^ replaced[at]);
+            }
+            assertEquals(List.of(), storage.log().read(1, 1, Long.MAX_VALUE));
+        }
+    }
+
+    @Test
+    void lossOfTheLastEntryIsNoticedIfNoSealFitsAfterIt() throws IOException {
+        MemoryDisk full = new MemoryDisk();
+        try (TestStorage storage = TestStorage.open(full, directory)) {
+            storage.append(
+                    entries(1, 1, 1, SegmentAppender.maxPayloadBytes(TestStorage.SEGMENT_BYTES)));
+        }
+        full.flip("log-0000000001.seg", SegmentHeader.BYTES + 100, 1);
+        assertTrue(isDamaged(full));
     }
 
     /** The last page also has the seal, so the log looks as if its last write was torn. */
@@ -274,16 +321,16 @@ class CorruptionTest {
         disk.put("log-0000000001.seg", other.bytes("log-0000000001.seg"));
         refused(StorageException.Kind.FOREIGN_FILE, "log-0000000001.seg");
         disk.put("log-0000000001.seg", new byte[TestStorage.SEGMENT_BYTES]);
-        refused(StorageException.Kind.FOREIGN_FILE, "log-0000000001.seg");
+        refused(StorageException.Kind.CORRUPT, "log-0000000001.seg");
         disk.put("log-0000000001.seg", new byte[0]);
         refused(StorageException.Kind.FOREIGN_FILE, "log-0000000001.seg");
-        disk.put("raft-1.snap", new byte[] {1, 2, 3});
-        refused(StorageException.Kind.FOREIGN_FILE, "raft-1.snap");
     }
 
     @Test
     void otherFormatsAndFilesOfAnotherNodeAreRejected() {
+        // Another version also has another checksum.
         disk.flip("log-0000000002.seg", 8, 2);
+        disk.flip("log-0000000002.seg", 48, 1);
         refused(StorageException.Kind.OTHER_VERSION, "log-0000000002.seg");
         disk.flip("state-0", 8, 2);
         disk.flip("state-1", 8, 2);
