@@ -97,7 +97,14 @@ final class Dialer {
         int number = port;
         resolver.execute(() -> {
             InetSocketAddress address = new InetSocketAddress(name, number);
-            runOnLoop(() -> resolved(address));
+            // The address may change during the lookup.
+            runOnLoop(() -> {
+                if (name.equals(host) && number == port) {
+                    resolved(address);
+                } else {
+                    resolve();
+                }
+            });
         });
     }
 
