@@ -84,7 +84,8 @@ class DamagedDiskIT {
 
     /** Only a repaired server counts towards the majority of these two. */
     private static void assertVotes(Servers servers, int repaired) throws IOException {
-        servers.stop(servers.leader());
+        int leader = servers.leader();
+        servers.stop(leader == repaired ? servers.follower() : leader);
         servers.put("after", "the repair");
         assertEquals(
                 "", servers.running(repaired).status().role().replaceAll("leader|follower", ""));
