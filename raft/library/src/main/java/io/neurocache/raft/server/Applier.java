@@ -95,7 +95,8 @@ final class Applier {
             } catch (UncheckedIOException e) {
                 if (!isBehind) {
                     log.warn(
-                            "n{} the disk for keys is full, giving up leadership and retrying: {}",
+                            "n{} the disk of the state machine is full, giving up leadership and"
+                                    + " retrying: {}",
                             id,
                             e.getMessage());
                 }

@@ -33,7 +33,7 @@ final class Replica {
     private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
     private static final ErrorReply STATE_DISK_FULL =
-            RejectionReplies.overloaded("the disk for keys is full");
+            RejectionReplies.overloaded("the disk of the state machine is full");
 
     private final Driver driver;
     private final LongSupplier nanoClock;

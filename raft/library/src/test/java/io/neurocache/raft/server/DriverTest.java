@@ -173,7 +173,8 @@ class DriverTest {
         shell.disk.setSilent(false);
         shell.await(() -> !shell.isLeader());
         assertTrue(shell.failures.isEmpty());
-        outcomeOf(shell.put("4")).assertFailed(ErrorCode.OVERLOADED, "disk for keys is full");
+        outcomeOf(shell.put("4"))
+                .assertFailed(ErrorCode.OVERLOADED, "disk of the state machine is full");
         assertEquals(ByteString.utf8("1"), shell.machine.value());
 
         shell.machine.setFull(false);
@@ -189,7 +190,8 @@ class DriverTest {
         shell.machine.setFull(true);
         long write = shell.put("2");
         shell.awaitWithoutTime(shell::isBehind);
-        outcomeOf(shell.read()).assertFailed(ErrorCode.OVERLOADED, "disk for keys is full");
+        outcomeOf(shell.read())
+                .assertFailed(ErrorCode.OVERLOADED, "disk of the state machine is full");
         shell.machine.setFull(false);
         assertTrue(outcomeOf(write).isSuccess());
         shell.awaitLeader();
