@@ -24,7 +24,7 @@
 
   <build>
     <plugins>
-      <!-- For the tests of other modules: a server that answers as it is told, and the state machine in a simulation. -->
+      <!-- For the tests of other modules: a server that answers as it is told, and the simulation. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -37,6 +37,8 @@
                 <include>io/neurocache/cluster/client/FakeServer*</include>
                 <include>io/neurocache/cluster/protocol/RandomRequests*</include>
                 <include>io/neurocache/cluster/server/CacheRig*</include>
+                <include>io/neurocache/cluster/server/SimulatedServer*</include>
+                <include>io/neurocache/cluster/sim/**</include>
                 <include>io/neurocache/cluster/state/HeapTable*</include>
                 <include>io/neurocache/cluster/state/SmallMachines*</include>
               </includes>

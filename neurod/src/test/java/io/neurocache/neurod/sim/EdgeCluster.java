@@ -1,39 +1,35 @@
 package io.neurocache.neurod.sim;
 
-import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Effect;
-import io.neurocache.raft.Entry;
-import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.SnapshotMeta;
-import io.neurocache.raft.sim.Application;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.sim.SimRandom;
-import io.neurocache.raft.sim.TestCluster;
-import io.neurocache.raft.sim.check.Observation;
+import io.neurocache.raft.sim.check.LinearizabilityChecker;
+import io.neurocache.raft.sim.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All edges of a cluster and their origin. Checks every response to a reader. Confined to one
  * thread.
  *
- * <p>A response that breaks a rule throws a {@link io.neurocache.raft.sim.check.Violation}.
+ * <p>A response that breaks a rule throws a {@link Violation}.
  */
-final class EdgeCluster implements Application {
+final class EdgeCluster {
     private static final int EDGE_STREAM = 1_002;
-    private static final int CLOCK_STREAM = 1_003;
     private static final int POWER_STREAM = 1_004;
 
     final EdgePlan plan;
-    final TestCluster cluster;
+    final Hosts hosts;
     final Counts counts = new Counts();
     final PutRule puts = new PutRule();
     final List<Key> keys;
     final List<Key> putKeys;
     final Origin origin;
     final PurgeRule rule;
-    final Clocks clocks;
 
     private final SimRandom random;
     private final SimRandom power;
@@ -43,19 +39,13 @@ final class EdgeCluster implements Application {
     private long nextPauseMicros;
     private boolean isCalm;
 
-    EdgeCluster(EdgePlan plan, TestCluster cluster) {
+    EdgeCluster(EdgePlan plan, Hosts hosts) {
         this.plan = plan;
-        this.cluster = cluster;
+        this.hosts = hosts;
         long seed = plan.raft().seed();
-        int maxId = plan.raft().maxId();
+        int maxId = hosts.maxId();
         random = SimRandom.of(seed, EDGE_STREAM);
         power = SimRandom.of(seed, POWER_STREAM);
-        clocks =
-                new Clocks(
-                        maxId,
-                        plan.apartPpm(),
-                        plan.hasExtremeClocks(),
-                        SimRandom.of(seed, CLOCK_STREAM));
         keys = new ArrayList<>();
         for (int key = 0; key < plan.keys(); key++) {
             keys.add(new Key(key, (key % 2 == 0 ? "/a/" : "/b/") + key, false));
@@ -74,68 +64,43 @@ final class EdgeCluster implements Application {
         }
     }
 
-    // Callbacks of the Raft simulator.
-
-    @Override
-    public void started(int id, RaftNode node, long lastApplied, ByteString state) {
-        EdgeProcess process = new EdgeProcess(this, id, node, state);
+    /** Creates the process of an edge that starts. */
+    EdgeProcess newProcess(int id, BiConsumer<LongFunction<Request>, Consumer<Reply>> leader) {
+        EdgeProcess process = new EdgeProcess(this, id, leader);
         processes[id] = process;
-        process.start();
+        return process;
     }
 
-    @Override
-    public void crashed(int id) {
+    /** Ends the process of an edge, gracefully or not. */
+    void end(int id, boolean isClean) {
+        EdgeProcess process = processes[id];
         processes[id] = null;
+        if (process != null && isClean) {
+            process.stop();
+        }
+    }
+
+    /** Undoes the latest changes of a slab, in some cases. */
+    void losePower(int id) {
         if (plan.losesWrites() && power.nextBoolean()) {
             slabs[id].losePower(power);
         }
     }
 
-    /** Shuts a process down gracefully. The machine may lose power right after. */
-    void stop(int id) {
-        EdgeProcess process = processes[id];
-        if (process != null) {
-            process.stop();
-            cluster.crash(id);
+    /** Checks the history of PUT and DELETE. Returns whether it was small enough to decide. */
+    boolean checkPuts(LinearizabilityChecker checker) {
+        LinearizabilityChecker.Result result = puts.check(checker, plan.putKeys());
+        if (result == LinearizabilityChecker.Result.NOT_LINEARIZABLE) {
+            throw new Violation(
+                    "Linearizability", "no order of the operations explains the values read");
         }
-    }
-
-    @Override
-    public void restored(int id, SnapshotMeta snapshot, ByteString state) {
-        running(id).restored(snapshot, state);
-    }
-
-    @Override
-    public void applied(int id, Entry entry) {
-        running(id).applied(entry);
-    }
-
-    @Override
-    public ByteString snapshot(int id, SnapshotMeta meta) {
-        return running(id).snapshot(meta);
-    }
-
-    @Override
-    public void onEffect(int id, Effect effect) {
-        running(id).heard(effect);
-    }
-
-    private EdgeProcess running(int id) {
-        EdgeProcess process = processes[id];
-        if (process == null) {
-            throw new IllegalStateException("n" + id + " does not run");
-        }
-        return process;
+        return result == LinearizabilityChecker.Result.LINEARIZABLE;
     }
 
     // Used by the processes.
 
     @Nullable EdgeProcess process(int id) {
         return processes[id];
-    }
-
-    Observation node(int id) {
-        return cluster.node(id);
     }
 
     Slab slab(int id) {
@@ -146,11 +111,6 @@ final class EdgeCluster implements Application {
         return plan.leaseMicros() * 1000L;
     }
 
-    /** Returns the time of a server's monotonic clock. */
-    long clock(int id) {
-        return clocks.nanos(id, cluster.nowMicros());
-    }
-
     /** Returns a random timeout for a reply. */
     int retryMicros() {
         return random.between(10_000, plan.leaseMicros());
@@ -158,7 +118,7 @@ final class EdgeCluster implements Application {
 
     /** Returns a random other server, or the same one if it is the only one. */
     int anyPeer(int id) {
-        int maxId = plan.raft().maxId();
+        int maxId = hosts.maxId();
         int other = random.between(1, maxId);
         return other == id ? other % maxId + 1 : other;
     }
@@ -168,13 +128,13 @@ final class EdgeCluster implements Application {
         if (from == to) {
             reach(to, 2, arrival);
         } else {
-            cluster.send(from, to, () -> arrive(to, arrival));
+            hosts.send(from, to, () -> arrive(to, arrival));
         }
     }
 
     /** Delivers a request from outside the cluster to an edge. */
     void reach(int to, int delayMicros, Consumer<EdgeProcess> arrival) {
-        cluster.reach(to, delayMicros, () -> arrive(to, arrival));
+        hosts.reach(to, delayMicros, () -> arrive(to, arrival));
     }
 
     private void arrive(int to, Consumer<EdgeProcess> arrival) {
@@ -189,16 +149,16 @@ final class EdgeCluster implements Application {
      * server.
      */
     void step(int id, Runnable next) {
-        if (!isCalm && cluster.nowMicros() >= nextPauseMicros) {
+        if (!isCalm && hosts.nowMicros() >= nextPauseMicros) {
             nextPauseMicros += 1 + random.nextInt(2 * plan.pauseEveryMicros());
-            cluster.pause(id, 1 + random.nextInt(2 * plan.leaseMicros()));
+            hosts.pause(id, 1 + random.nextInt(2 * plan.leaseMicros()));
         } else if (random.chance(600)) {
             next.run();
             return;
         }
         // One thread may be delayed for long while others keep running.
         boolean isLong = !isCalm && random.chance(100);
-        cluster.after(id, 1 + random.nextInt(isLong ? plan.leaseMicros() / 4 : 30), next);
+        hosts.after(id, 1 + random.nextInt(isLong ? plan.leaseMicros() / 4 : 30), next);
     }
 
     /** Stops pausing servers in the middle of requests. */
@@ -212,7 +172,7 @@ final class EdgeCluster implements Application {
      */
     void askOrigin(EdgeProcess requester, int id, Pending fill) {
         int key = fill.key.number();
-        cluster.outside(
+        hosts.outside(
                 originDelay(),
                 () -> {
                     int version = origin.version(key);
@@ -268,10 +228,10 @@ final class EdgeCluster implements Application {
     }
 
     private void answer(Read read, int content, boolean isFresh) {
-        if (cluster.isTraced()) {
-            cluster.trace(read + " = " + content + (isFresh ? "" : " (stale)"));
+        if (hosts.isTraced()) {
+            hosts.trace(read + " = " + content + (isFresh ? "" : " (stale)"));
         }
-        cluster.note(read.invoked() * 31 + content * 2L + (isFresh ? 1 : 0));
+        hosts.note(read.invoked() * 31 + content * 2L + (isFresh ? 1 : 0));
         if (read.key().isPut()) {
             puts.served(read.operation(), content);
         } else {

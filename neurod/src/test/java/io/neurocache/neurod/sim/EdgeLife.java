@@ -62,18 +62,18 @@ final class EdgeLife {
             EdgePlan plan, LinearizabilityChecker checker, @Nullable Consumer<String> tracer) {
         this.plan = plan;
         this.checker = checker;
-        List<EdgeCluster> created = new ArrayList<>();
+        List<CoreHosts> created = new ArrayList<>();
         cluster =
                 new TestCluster(
                         plan.raft(),
                         below -> {
-                            created.add(new EdgeCluster(plan, below));
+                            created.add(new CoreHosts(plan, below));
                             return created.getFirst();
                         },
                         tracer);
-        edges = created.getFirst();
+        edges = created.getFirst().edges;
         traffic = new Traffic(edges);
-        edgeNemesis = new EdgeNemesis(edges);
+        edgeNemesis = new EdgeNemesis(created.getFirst());
         nemesis = new SeededNemesis(cluster);
         operator = new Operator(cluster);
         random = SimRandom.of(plan.raft().seed(), LIFE_STREAM);
@@ -103,16 +103,11 @@ final class EdgeLife {
         nemesis.stop();
         edges.calm();
         calm();
-        LinearizabilityChecker.Result result = edges.puts.check(checker, plan.putKeys());
-        if (result == LinearizabilityChecker.Result.NOT_LINEARIZABLE) {
-            throw new Violation(
-                    "Linearizability", "no order of the operations explains the values read");
-        }
         return new Outcome(
                 cluster.events(),
                 cluster.digest(),
                 cluster.nowMicros(),
-                result == LinearizabilityChecker.Result.LINEARIZABLE,
+                edges.checkPuts(checker),
                 edges.counts);
     }
 

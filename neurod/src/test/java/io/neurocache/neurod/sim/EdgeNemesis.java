@@ -16,13 +16,15 @@ final class EdgeNemesis {
 
     private final EdgeCluster edges;
     private final TestCluster cluster;
+    private final Clocks clocks;
     private final EdgePlan plan;
     private final SimRandom random;
     private boolean isStopped;
 
-    EdgeNemesis(EdgeCluster edges) {
-        this.edges = edges;
-        cluster = edges.cluster;
+    EdgeNemesis(CoreHosts hosts) {
+        edges = hosts.edges;
+        cluster = hosts.cluster;
+        clocks = hosts.clocks;
         plan = edges.plan;
         random = SimRandom.of(plan.raft().seed(), NEMESIS_STREAM);
     }
@@ -87,7 +89,7 @@ final class EdgeNemesis {
                     cluster.outside(duration(), () -> crash(edge, 1 + random.nextInt(20_000)));
                 }
             }
-            case 10 -> edges.clocks.drift(edge, cluster.nowMicros());
+            case 10 -> clocks.drift(edge, cluster.nowMicros());
             case 11 -> removeEdge(leader, edge);
             case 12 -> {
                 changeMembers(leader, edge);
@@ -180,7 +182,8 @@ final class EdgeNemesis {
 
     private void stop(int id, int forMicros) {
         if (cluster.isUp(id)) {
-            edges.stop(id);
+            edges.end(id, true);
+            cluster.crash(id);
             cluster.outside(forMicros, () -> cluster.restart(id));
         }
     }

@@ -4,6 +4,8 @@ import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.sim.ChaosNetwork.Weather;
 import io.neurocache.raft.sim.LifePlan;
 import io.neurocache.raft.sim.SimRandom;
+import java.time.Duration;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The parameters of a simulation run, all drawn from its seed.
@@ -102,6 +104,32 @@ record EdgePlan(
                 troubleEveryMicros,
                 losesWrites,
                 micros);
+    }
+
+    /** Returns the same plan with another lease, and all intervals in proportion to it. */
+    EdgePlan withLease(Duration lease) {
+        int newMicros = Math.toIntExact(lease.toNanos() / 1_000);
+        IntUnaryOperator scaled =
+                old -> Math.clamp((long) old * newMicros / leaseMicros, 1, Integer.MAX_VALUE / 2);
+        return new EdgePlan(
+                raft,
+                learners,
+                newMicros,
+                apartPpm,
+                hasExtremeClocks,
+                keys,
+                putKeys,
+                purgeBytes,
+                settles,
+                tickMicros,
+                scaled.applyAsInt(readEveryMicros),
+                scaled.applyAsInt(purgeEveryMicros),
+                scaled.applyAsInt(putEveryMicros),
+                scaled.applyAsInt(originMicros),
+                scaled.applyAsInt(pauseEveryMicros),
+                scaled.applyAsInt(troubleEveryMicros),
+                losesWrites,
+                scaled.applyAsInt(micros));
     }
 
     private static RaftConfig config(SimRandom random) {

@@ -1,44 +1,32 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
-import io.neurocache.cluster.server.CacheRig;
-import io.neurocache.cluster.state.KvStateMachine;
-import io.neurocache.cluster.state.SmallMachines;
+import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.neurod.cluster.ClusterRig;
-import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Effect;
-import io.neurocache.raft.Entry;
-import io.neurocache.raft.Event;
-import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.SnapshotMeta;
-import io.neurocache.raft.sim.Application;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of an edge and its Raft server, with everything that is lost in a crash. Uses the
- * real {@code RaftCluster} with its lease and active purges, and the real server side ({@link
- * CacheRig}), around a model of the slab and the cache. Confined to one thread.
+ * One process of an edge, with everything that is lost in a crash. Uses the real {@code
+ * RaftCluster} with its lease and active purges, around a model of the slab and the cache. Confined
+ * to one thread.
  */
 final class EdgeProcess {
     private static final long[] NO_TAGS = {};
-
-    /** Time limit for a purge, in leases. */
-    private static final int TIMEOUT_LEASES = 4;
 
     private final EdgeCluster edges;
     private final int id;
@@ -47,12 +35,14 @@ final class EdgeProcess {
     private final ActivePurges activePurges;
     private final Walks walks;
     private final ClusterRig clusterRig;
-    private final CacheRig server;
-    private final Map<String, List<Pending>> pending = new HashMap<>();
-    private boolean isTickScheduled;
 
-    /** Starts a process with the state of a snapshot and the contents of the slab. */
-    EdgeProcess(EdgeCluster edges, int id, RaftNode node, ByteString state) {
+    private final Map<String, List<Pending>> pending = new HashMap<>();
+
+    /**
+     * Creates a process with the contents of the slab, and a way to send requests to the leader.
+     */
+    EdgeProcess(
+            EdgeCluster edges, int id, BiConsumer<LongFunction<Request>, Consumer<Reply>> leader) {
         this.edges = edges;
         this.id = id;
         slab = edges.slab(id);
@@ -63,34 +53,21 @@ final class EdgeProcess {
                         lease,
                         slab.checkpoint(),
                         slab.bootId(),
-                        () -> edges.clock(id),
-                        this::sendToLeader,
+                        () -> edges.hosts.nanoTime(id),
+                        leader,
                         this::applyPurge);
         cluster = clusterRig.cluster();
         activePurges = cluster.activePurges();
         walks = new Walks(edges, id, activePurges);
-        server =
-                new CacheRig(
-                        node,
-                        machine(state),
-                        clusterRig.listener(),
-                        lease,
-                        lease.multipliedBy(TIMEOUT_LEASES),
-                        Application.NAME,
-                        new Outside(),
-                        () -> edges.clock(id));
     }
 
-    private void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
-        server.sendToLeader(request, callback);
+    /** Returns the side of the edge that its server calls. */
+    CacheListener listener() {
+        return clusterRig.listener();
     }
 
-    private KvStateMachine machine(ByteString state) {
-        return SmallMachines.at(edges.plan.purgeBytes(), state);
-    }
-
+    /** Starts the work in the background, once the server has started. */
     void start() {
-        tick();
         if (edges.plan.settles()) {
             walks.walk();
             checkpoint();
@@ -100,7 +77,7 @@ final class EdgeProcess {
     /** Saves the purge checkpoint periodically. */
     private void checkpoint() {
         clusterRig.checkpoint(walks.settledIndex(cluster.appliedIndex()));
-        edges.cluster.after(id, 1 + edges.plan.leaseMicros() / 2, this::checkpoint);
+        edges.hosts.after(id, 1 + edges.plan.leaseMicros() / 2, this::checkpoint);
     }
 
     /** Shuts down gracefully: closes the slab and saves the checkpoint. */
@@ -110,23 +87,8 @@ final class EdgeProcess {
         clusterRig.closed(settledIndex);
     }
 
-    private void tick() {
-        server.tick();
-        edges.cluster.after(id, edges.plan.tickMicros(), this::tick);
-    }
-
-    /** Lets the server send its requests and proposals in the next event loop iteration. */
-    private void scheduleTick() {
-        if (!isTickScheduled) {
-            isTickScheduled = true;
-            edges.cluster.after(
-                    id,
-                    1,
-                    () -> {
-                        isTickScheduled = false;
-                        server.tick();
-                    });
-        }
+    long appliedIndex() {
+        return cluster.appliedIndex();
     }
 
     /** Whether it holds a lease. */
@@ -134,58 +96,9 @@ final class EdgeProcess {
         return cluster.isLeased(cluster.appliedIndex());
     }
 
-    // The Raft server.
-
-    /** Applies the next log entry. */
-    void applied(Entry entry) {
-        server.applied(entry);
-        scheduleTick();
-    }
-
-    /** Installs a snapshot from the leader. */
-    void restored(SnapshotMeta snapshot, ByteString state) {
-        server.restored(snapshot, machine(state));
-        scheduleTick();
-    }
-
-    ByteString snapshot(SnapshotMeta meta) {
-        return SmallMachines.snapshot(server.kv(), meta);
-    }
-
-    void heard(Effect effect) {
-        server.handleEffect(effect);
-        if (effect instanceof Effect.LeaderChanged) {
-            scheduleTick();
-        }
-    }
-
-    /** Connects the server to the Raft core and the network. */
-    private final class Outside implements CacheRig.Environment {
-        @Override
-        public void sendRequest(int leader, Request request, ByteString command) {
-            trace("request to n" + leader + " " + request);
-            edges.send(id, leader, process -> process.server.receivedRequest(id, request, command));
-        }
-
-        @Override
-        public void sendReply(int to, ReplyFrame reply) {
-            if (reply.reply() instanceof Reply.Leased) {
-                edges.counts.grants++;
-            }
-            trace("reply to n" + to + " " + reply);
-            // Delivered to whichever process runs there by then.
-            edges.send(id, to, process -> process.server.receivedReply(reply));
-        }
-
-        @Override
-        public void step(Event event) {
-            edges.cluster.step(id, event);
-        }
-    }
-
     private void trace(String message) {
-        if (edges.cluster.isTraced()) {
-            edges.cluster.trace("n" + id + " " + message);
+        if (edges.hosts.isTraced()) {
+            edges.hosts.trace("n" + id + " " + message);
         }
     }
 
@@ -359,7 +272,7 @@ final class EdgeProcess {
     private void copy(Pending fill) {
         int peer = edges.anyPeer(id);
         edges.send(id, peer, process -> process.sendCopy(this, id, fill));
-        edges.cluster.after(
+        edges.hosts.after(
                 id,
                 edges.retryMicros(),
                 () -> {

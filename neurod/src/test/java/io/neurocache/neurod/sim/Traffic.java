@@ -45,7 +45,7 @@ final class Traffic {
     }
 
     private void pause(int meanMicros, Runnable then) {
-        edges.cluster.outside(
+        edges.hosts.outside(
                 1 + random.nextInt(2 * meanMicros),
                 () -> {
                     if (!isStopped) {
@@ -55,7 +55,7 @@ final class Traffic {
     }
 
     private int anyEdge() {
-        return random.between(1, plan.raft().maxId());
+        return random.between(1, edges.hosts.maxId());
     }
 
     // Readers.
@@ -88,12 +88,12 @@ final class Traffic {
 
     /** Reads a key at every edge, now and soon after. */
     private void probe(Key key) {
-        for (int edge = 1; edge <= plan.raft().maxId(); edge++) {
+        for (int edge = 1; edge <= edges.hosts.maxId(); edge++) {
             int id = edge;
             read(id, key, 0);
-            edges.cluster.outside(
+            edges.hosts.outside(
                     1 + random.nextInt(plan.leaseMicros() / 100), () -> read(id, key, 0));
-            edges.cluster.outside(1 + random.nextInt(plan.leaseMicros()), () -> read(id, key, 0));
+            edges.hosts.outside(1 + random.nextInt(plan.leaseMicros()), () -> read(id, key, 0));
         }
     }
 
@@ -160,14 +160,14 @@ final class Traffic {
                         process.purge(
                                 purge,
                                 _ ->
-                                        edges.cluster.outside(
+                                        edges.hosts.outside(
                                                 random.nextInt(100),
                                                 () -> {
                                                     if (finished.set()) {
                                                         done.run();
                                                     }
                                                 })));
-        edges.cluster.outside(
+        edges.hosts.outside(
                 3L * plan.leaseMicros(),
                 () -> {
                     if (!finished.set()) {
@@ -226,14 +226,14 @@ final class Traffic {
                                 key,
                                 content,
                                 () ->
-                                        edges.cluster.outside(
+                                        edges.hosts.outside(
                                                 random.nextInt(100),
                                                 () -> {
                                                     if (finished.set()) {
                                                         put(operation, key, done);
                                                     }
                                                 })));
-        edges.cluster.outside(
+        edges.hosts.outside(
                 3L * plan.leaseMicros(),
                 () -> {
                     if (finished.set()) {

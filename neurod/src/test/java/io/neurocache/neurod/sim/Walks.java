@@ -34,10 +34,10 @@ final class Walks {
         if (names.hasNext()) {
             String name = names.next();
             slab.settle(name, stored -> purges.verdict(stored.asOfIndex(), name, stored.tags()));
-            edges.cluster.after(id, 1 + edges.plan.leaseMicros() / 50, () -> walk(names, last));
+            edges.hosts.after(id, 1 + edges.plan.leaseMicros() / 50, () -> walk(names, last));
         } else {
             sweptIndex = last;
-            edges.cluster.after(id, 1 + edges.plan.leaseMicros() / 2, this::walk);
+            edges.hosts.after(id, 1 + edges.plan.leaseMicros() / 2, this::walk);
         }
     }
 

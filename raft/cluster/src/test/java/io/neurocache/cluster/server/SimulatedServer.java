@@ -177,6 +177,11 @@ public final class SimulatedServer {
         server.sendToLeader(request, callback);
     }
 
+    /** Reads a key from this server's state machine. */
+    public Reply get(ByteString key) {
+        return server.handler().kv().get(new KvRequest.Get(0, key, Consistency.STALE), 0);
+    }
+
     /** Returns whether the catalog names a member as the holder of an object. */
     public boolean hasObjectOf(int member) {
         boolean[] found = new boolean[1];

@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
  * implements a JDK interface, because {@link io.neurocache.raft.sim.Mutant} loads it and everything
  * it uses a second time. Single-threaded.
  */
-public final class FirstServerViolation implements IntFunction<String> {
+public class FirstServerViolation implements IntFunction<String> {
     static final int MAX_LIVES = 60;
 
     /**
@@ -20,11 +20,16 @@ public final class FirstServerViolation implements IntFunction<String> {
     public String apply(int first) {
         for (long seed = first; seed < first + MAX_LIVES; seed++) {
             try {
-                ServerLife.live(seed, null);
+                run(seed);
             } catch (AssertionError | RuntimeException e) {
                 return seed + " " + e;
             }
         }
         return "";
+    }
+
+    /** Runs the simulation of a seed; throws if an invariant is violated. */
+    protected void run(long seed) {
+        ServerLife.live(seed, null);
     }
 }

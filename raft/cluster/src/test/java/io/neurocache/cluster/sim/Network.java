@@ -7,10 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The connections between hosts: servers, and host 0 with all clients. Single-threaded. */
-final class Network {
+public final class Network {
     static final int PORT = 7000;
     static final int CLIENTS = 0;
 
@@ -28,6 +29,7 @@ final class Network {
 
     private int latencyMicros;
     private int lossPermille;
+    private @Nullable MessageFaults messageFaults;
 
     /** An end that is created before the connection exists. */
     interface Socket extends Wire.End {
@@ -82,6 +84,27 @@ final class Network {
         }
         long delay = (latencyMicros / 2 + random.nextInt(latencyMicros + 1)) * World.MICRO;
         return random.chance(lossPermille) ? delay + 200 * World.MILLI : delay;
+    }
+
+    /**
+     * Passes the connections between servers through these faults. Call it before the first one.
+     */
+    void filter(MessageFaults faults) {
+        messageFaults = faults;
+    }
+
+    /** Returns what turns the bytes sent on a new connection into those that arrive. */
+    UnaryOperator<byte[]> newFilter(int from, int to) {
+        return messageFaults == null || from == CLIENTS || to == CLIENTS
+                ? UnaryOperator.identity()
+                : messageFaults.newFilter();
+    }
+
+    /** Sends a datagram, which is lost if the network is cut. */
+    public void send(int from, int to, Runnable arrival) {
+        if (reaches(from, to)) {
+            world.after(delayNanos(from, to), arrival);
+        }
     }
 
     boolean reaches(int from, int to) {

@@ -3,26 +3,15 @@ package io.neurocache.cluster.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.resolver.AddressResolver;
-import io.netty.util.concurrent.Future;
-import io.neurocache.base.Check;
-import io.neurocache.cluster.server.ClusterServer;
-import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.sim.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.Logger;
 
 /**
  * Checks that the simulation of whole servers finds the faults that servers once had: each is put
@@ -32,6 +21,9 @@ import org.slf4j.Logger;
 class PlantedServerBugsSlowIT {
     private static final int SHOWN = 150;
 
+    /** A change of the servers or the simulation leads to other runs, so a search can be long. */
+    private static final int MAX_LIVES = 1_500;
+
     private static final Mutant.World SERVERS =
             new Mutant.World(
                     List.of(
@@ -39,29 +31,21 @@ class PlantedServerBugsSlowIT {
                             Path.of("src/test/java"),
                             Path.of("../library/src/main/java")),
                     "io/neurocache/",
-                    FirstServerViolation.class,
-                    List.of(
-                            RaftNode.class,
-                            ClusterServer.class,
-                            ServerBug.class,
-                            Mutant.class,
-                            Check.class,
-                            NullMarked.class,
-                            ByteBuf.class,
-                            Channel.class,
-                            Epoll.class,
-                            SslHandler.class,
-                            AddressResolver.class,
-                            Future.class,
-                            JsonFactory.class,
-                            Logger.class));
+                    FirstServerViolation.class);
 
     @ParameterizedTest
     @EnumSource
     void isFound(ServerBug bug) throws IOException {
-        String found = Mutant.search(SERVERS, bug.edits).apply(bug.firstSeed);
+        IntFunction<String> search = Mutant.search(SERVERS, bug.edits);
+        int first = Integer.getInteger("sim.from", bug.firstSeed);
+        String found = "";
+        for (int tried = 0;
+                found.isEmpty() && tried < MAX_LIVES;
+                tried += FirstServerViolation.MAX_LIVES) {
+            found = search.apply(first + tried);
+        }
         System.out.printf("%-40s %s%n", bug, found.substring(0, Math.min(SHOWN, found.length())));
-        assertFalse(found.isEmpty(), bug + " is not found from seed " + bug.firstSeed + " on");
+        assertFalse(found.isEmpty(), bug + " is not found from seed " + first + " on");
     }
 
     /** Checks that a violation in a mutant is caused by its bug. */

@@ -2,6 +2,10 @@ package io.neurocache.cluster.sim;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -12,20 +16,27 @@ import org.slf4j.LoggerFactory;
  * shows it, in the order of events.
  */
 public final class QuietLogs implements BeforeAllCallback, AfterAllCallback {
-    private static final String ALL = "io";
+    private static final List<String> LOGGERS = List.of("io.netty", "io.neurocache");
+
+    private final Map<String, @Nullable Level> before = new HashMap<>();
 
     @Override
     public void beforeAll(ExtensionContext context) {
+        LOGGERS.forEach(name -> before.put(name, logger(name).getLevel()));
         set();
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        ((Logger) LoggerFactory.getLogger(ALL)).setLevel(null);
+        LOGGERS.forEach(name -> logger(name).setLevel(before.get(name)));
     }
 
     static void set() {
         Level level = Level.toLevel(System.getProperty("sim.log"), Level.OFF);
-        ((Logger) LoggerFactory.getLogger(ALL)).setLevel(level);
+        LOGGERS.forEach(name -> logger(name).setLevel(level));
+    }
+
+    private static Logger logger(String name) {
+        return (Logger) LoggerFactory.getLogger(name);
     }
 }

@@ -41,6 +41,7 @@ final class RegisterClient implements ClientSocket.Listener {
     private final SimRandom random;
     private final History history;
     private final WriteIds ids;
+    private final boolean hasLongValues;
     private final World.Alarm alarm;
     private @Nullable ClientSocket socket;
     private int server;
@@ -70,6 +71,7 @@ final class RegisterClient implements ClientSocket.Listener {
         this.world = life.world();
         this.random = random;
         this.history = history;
+        this.hasLongValues = life.plan().hasLargeRequests();
         this.ids = new WriteIds(random.nextBoolean() ? "client-" + number : "", 1);
         this.server = 1 + random.nextInt(life.plan().voters());
         this.alarm = world.new Alarm(this::awake);
@@ -155,6 +157,9 @@ final class RegisterClient implements ClientSocket.Listener {
     /** Returns the text of a value. Some are long, and a few have the maximum length. */
     private ByteString encoded(int value) {
         String digits = value + ";";
+        if (!hasLongValues) {
+            return ByteString.utf8(digits);
+        }
         if (value % 8 == 0) {
             int start = (value * 1_009) % (NOISE.length() - LONG_VALUE_BYTES);
             return ByteString.utf8(digits + NOISE.substring(start, start + LONG_VALUE_BYTES));

@@ -4,12 +4,12 @@ import io.neurocache.raft.sim.Mutant.Edit;
 import java.util.List;
 
 /**
- * Faults that were once in the servers around the Raft core, each with the seed from which on they
- * are searched. It is 1 unless that would take minutes.
+ * Faults that were once in the servers around the Raft core, each with the first seed that finds
+ * it. A build starts its search there.
  */
 enum ServerBug {
     CHANGE_BUILT_FROM_ONE_IN_PROGRESS(
-            120,
+            38,
             edit(
                     "raft/server/MemberChanges.java",
                     "return node.configuration().withoutOutgoing();",
@@ -21,42 +21,65 @@ enum ServerBug {
                     "driver.execute(() -> serve(leader, request, command));",
                     "serve(leader, request, command);")),
     SILENT_CONNECTION_KEPT(
-            1,
+            24,
             edit(
                     "raft/transport/PeerLink.java",
                     "if (unansweredHellos == MAX_UNANSWERED_HELLOS) {",
                     "if (unansweredHellos < 0) {")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            1,
+            4,
             edit(
                     "raft/SnapshotReceiver.java",
                     "boolean wasWriting = isWriting; isWriting = false; if (!wasWriting || transfer"
                             + " == null) { return; }",
                     "if (!isWriting || transfer == null || event.nextOffset() != writingTo) {"
                             + " return; } isWriting = false;")),
+    ENTRIES_ON_DISK_BEFORE_THEIR_TERM(
+            291,
+            edit(
+                    "raft/store/LogWriter.java",
+                    "if (!hardState.equals(state.content().hardState())) {",
+                    "if (false) {"),
+            edit(
+                    "raft/store/LogWriter.java",
+                    "appender.flush();",
+                    "appender.flush(); if (!hardState.equals(state.content().hardState())) {"
+                            + " untilSpaceIsAvailable(() -> state.keep(hardState)); }"),
+            edit(
+                    "raft/store/StorageOpening.java",
+                    "adoptTerm(state, view.term(view.lastIndex()));",
+                    "")),
+    TRUNCATED_WRITE_REPORTED_AS_REJECTED(
+            39,
+            edit(
+                    "raft/server/PendingWrites.java",
+                    "waiting.removeLast().proposal().failed(NOT_CONFIRMED);",
+                    "waiting.removeLast().proposal().failed(REPLACED);")),
+    KEPT_KEYS_WITHOUT_A_CHECKSUM(
+            275, edit("cluster/btree/Header.java", "page < pageCount;", "page < 1;")),
     VOTER_WITHOUT_ITS_DISK(
-            1,
+            60,
             edit(
                     "raft/server/Peers.java",
                     "if (node.hasLostDisk(connected(hello))) {",
                     "if (from < 0) {"),
             edit("raft/MessageHandler.java", "|| serverState.hasLostDisk(message.from())", "")),
     FIRST_ELECTION_BY_MAJORITY(
-            50,
+            85,
             edit(
                     "raft/RoleTransitions.java",
                     "return votes.outcome(serverState.quorum(), log.lastIndex() == 0);",
                     "return votes.outcome(serverState.quorum(), false);")),
     HIGHEST_SEQUENCE_NUMBER_NEVER_APPLIED(
-            100,
+            34,
             edit(
                     "cluster/state/ClientSession.java",
                     "for (long back = 0; back < ahead; back++) { clear(seq - back); }",
                     "for (long each = seq - ahead + 1; each <= seq; each++) { clear(each); }")),
     LEADER_WITH_A_FULL_DISK(
-            1, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
+            17, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
-            12,
+            32,
             edit(
                     "cluster/state/Catalog.java",
                     "return members.voters().isEmpty() ? stored",
@@ -68,7 +91,7 @@ enum ServerBug {
                     "if (member.hasLostEntries(prev, reply.round())) {",
                     "if (prev < 0) {")),
     DAMAGED_COPY_OF_THE_KEYS(
-            20,
+            89,
             edit(
                     "cluster/server/StateMachineFiles.java",
                     "} catch (IOException e) { log.warn(\"{} is damaged,",

@@ -29,8 +29,8 @@ import io.neurocache.raft.store.StorageConfig;
  * @param operatorMillis the mean time between two requests of an operator; 0 for none
  * @param losesDisk whether one server's disk is replaced by an empty one. There is no operator
  *     then, as the cluster may not lose another voter
- * @param damagesDisk whether bits of one server's log and snapshot flip while it is down, with the
- *     same restriction
+ * @param damagesDisk whether one server's disk suffers {@link DiskDamage}, with the same
+ *     restriction
  * @param storesObjects whether edges report stored objects
  * @param troubledSeconds the length of the first phase, in which anything may fail
  * @param cutSeconds the length of a cut of all connections at the end of that phase; 0 for none
@@ -63,6 +63,9 @@ record ServerPlan(
     private static final int OBJECT_STREAM = 7;
     private static final int GROWTH_STREAM = 8;
     private static final int FULL_DISK_STREAM = 9;
+    private static final int SIZE_STREAM = 10;
+    private static final int MESSAGE_STREAM = 11;
+    private static final int FIGURE_EIGHT_STREAM = 12;
     private static final int SMALL_SEGMENT_BYTES = 32 << 10;
 
     /** With smaller chunks, a transfer takes too many round trips. */
@@ -125,6 +128,24 @@ record ServerPlan(
         return operatorMillis == 0
                 && !needsItsVoters()
                 && SimRandom.of(seed, FULL_DISK_STREAM).chance(150);
+    }
+
+    /** Returns whether some values and purges are as large as allowed. Such runs are slow. */
+    boolean hasLargeRequests() {
+        return SimRandom.of(seed, SIZE_STREAM).chance(200);
+    }
+
+    /** Returns how many Raft messages per thousand are dropped, duplicated or reordered. */
+    int messageFaultPermille() {
+        SimRandom random = SimRandom.of(seed, MESSAGE_STREAM);
+        return random.chance(250) ? random.between(10, 300) : 0;
+    }
+
+    /** Returns whether the first leaders follow {@link FigureEight}. */
+    boolean hasFigureEight() {
+        return voters == 5
+                && !needsItsVoters()
+                && SimRandom.of(seed, FIGURE_EIGHT_STREAM).chance(400);
     }
 
     /** Returns the number of servers that found the cluster. */

@@ -44,11 +44,6 @@ final class ServerRules {
         ledTerms = new long[maxId + 1];
     }
 
-    /** Adds an observation to the digest. */
-    void note(long seen) {
-        world.note(seen);
-    }
-
     long lastCommitted() {
         return lastCommitted;
     }

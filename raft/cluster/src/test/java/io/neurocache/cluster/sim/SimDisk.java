@@ -8,13 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,22 +19,14 @@ import org.jspecify.annotations.Nullable;
  * loss also takes any part of what was not synced: pages of files, and the latest creations,
  * renames and deletions of names.
  *
- * <p>A process can be ended by any change of the disk, which is then torn. Files are stored as
- * pages, and zeros take no memory, so that segments can have their production size.
- * Single-threaded.
+ * <p>A process can be ended by any change of the disk, which is then torn. Single-threaded.
  */
 final class SimDisk {
-    private static final int PAGE_BYTES = 4096;
-    private static final int SECTOR_BYTES = 512;
-
-    /** Magic numbers and versions: a file without them seems to belong to another program. */
-    private static final int IDENTITY_BYTES = 20;
-
-    private static final Pattern ROTTING = Pattern.compile("/(log-\\d+\\.seg|raft-\\d+\\.snap)$");
-    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+    private final World world;
 
     private final SimRandom random;
-    private final Map<String, Content> files = new TreeMap<>();
+    private final boolean isUnreliable;
+    private final Map<String, SimFile> files = new TreeMap<>();
 
     /** Reverts the changes of names since the last sync of the directory, the latest last. */
     private final List<Runnable> unsyncedNames = new ArrayList<>();
@@ -45,65 +34,15 @@ final class SimDisk {
     private long changesLeft = Long.MAX_VALUE;
     private boolean isFull;
 
-    SimDisk(SimRandom random) {
+    /**
+     * Creates an empty disk.
+     *
+     * @param isUnreliable whether it records its writes, so that {@link DiskDamage} can spoil them
+     */
+    SimDisk(World world, SimRandom random, boolean isUnreliable) {
+        this.world = world;
+        this.isUnreliable = isUnreliable;
         this.random = random;
-    }
-
-    /** The bytes of a file. Pages that are null contain zeros. */
-    private static final class Content {
-        private byte[] @Nullable [] pages = new byte[16] @Nullable [];
-        private long size;
-        private long syncedSize;
-
-        /** The synced content of pages that have changed since. */
-        private final Map<Integer, byte @Nullable []> synced = new HashMap<>();
-
-        private void grow(long newSize) {
-            int count = Math.toIntExact((newSize + PAGE_BYTES - 1) / PAGE_BYTES);
-            if (count > pages.length) {
-                pages = Arrays.copyOf(pages, Math.max(count, 2 * pages.length));
-            }
-            size = Math.max(size, newSize);
-        }
-
-        /** Writes bytes that are all in one page. */
-        private void put(long position, ByteBuffer source) {
-            int page = (int) (position / PAGE_BYTES);
-            if (pages[page] == null) {
-                if (source.mismatch(ByteBuffer.wrap(ZEROS, 0, source.remaining())) < 0) {
-                    return;
-                }
-                pages[page] = new byte[PAGE_BYTES];
-            }
-            source.get(pages[page], (int) (position % PAGE_BYTES), source.remaining());
-        }
-
-        private void remember(int page) {
-            if (!synced.containsKey(page)) {
-                byte[] old = pages[page];
-                synced.put(page, old == null ? null : old.clone());
-            }
-        }
-
-        private void sync() {
-            synced.clear();
-            syncedSize = size;
-        }
-
-        private void losePower(SimRandom random) {
-            List<Integer> changed = synced.keySet().stream().sorted().toList();
-            for (int page : changed) {
-                if (random.nextBoolean()) {
-                    pages[page] = synced.get(page);
-                }
-            }
-            if (size != syncedSize && random.nextBoolean()) {
-                size = syncedSize;
-                int end = (int) ((size + PAGE_BYTES - 1) / PAGE_BYTES);
-                Arrays.fill(pages, end, pages.length, null);
-            }
-            sync();
-        }
     }
 
     /** Ends the process at one of its next changes, or never if the number is 0. */
@@ -126,32 +65,9 @@ final class SimDisk {
         files.values().forEach(file -> file.losePower(random));
     }
 
-    /**
-     * Flips a bit in a random segment of the log, or in the snapshot, or loses the last page that
-     * was written there. The log must be sealed: damage at the end of one that is not looks like a
-     * torn write.
-     *
-     * @return the damage
-     */
-    String damage() {
-        List<String> names = files.keySet().stream().filter(ROTTING.asPredicate()).toList();
-        String name = names.get(random.nextInt(names.size()));
-        Content file = Objects.requireNonNull(files.get(name));
-        int last = (int) ((file.size - 1) / PAGE_BYTES);
-        while (last > 0 && file.pages[last] == null) {
-            last--;
-        }
-        long end = Math.min(file.size, (last + 1L) * PAGE_BYTES);
-        if (last > 0 && random.chance(200)) {
-            file.pages[last] = null;
-            return "lost page " + last + " of " + name;
-        }
-        int position = random.between(IDENTITY_BYTES, (int) end - 1);
-        byte[] page = file.pages[position / PAGE_BYTES];
-        if (page != null) {
-            page[position % PAGE_BYTES] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-        }
-        return "a flipped bit in " + name;
+    /** Returns the files by path, for {@link DiskDamage}. */
+    Map<String, SimFile> files() {
+        return Collections.unmodifiableMap(files);
     }
 
     /** Replaces the disk by an empty one. */
@@ -194,14 +110,14 @@ final class SimDisk {
         @Override
         public DiskFile open(Path path, Access access) throws IOException {
             String name = path.toString();
-            Content found = files.get(name);
+            SimFile found = files.get(name);
             if (found != null) {
                 return new File(path, found, access);
             }
             if (access == Access.READ) {
                 throw new NoSuchFileException(name);
             }
-            Content created = new Content();
+            SimFile created = new SimFile();
             changeName(() -> files.put(name, created), () -> files.remove(name));
             return new File(path, created, access);
         }
@@ -213,11 +129,15 @@ final class SimDisk {
 
         @Override
         public void rename(Path from, Path to) throws IOException {
-            Content moved = files.get(from.toString());
+            SimFile moved = files.get(from.toString());
             if (moved == null) {
                 throw new NoSuchFileException(from.toString());
             }
-            Content replaced = files.get(to.toString());
+            SimFile replaced = files.get(to.toString());
+            if (DiskDamage.isSegment(from.toString())) {
+                // Its next use overwrites it from the start.
+                moved.writes().clear();
+            }
             changeName(
                     () -> {
                         files.remove(from.toString());
@@ -231,14 +151,14 @@ final class SimDisk {
 
         @Override
         public void delete(Path file) throws IOException {
-            Content deleted = files.get(file.toString());
+            SimFile deleted = files.get(file.toString());
             if (deleted != null) {
                 changeName(
                         () -> files.remove(file.toString()), () -> put(file.toString(), deleted));
             }
         }
 
-        private void put(String name, @Nullable Content content) {
+        private void put(String name, @Nullable SimFile content) {
             if (content == null) {
                 files.remove(name);
             } else {
@@ -275,10 +195,10 @@ final class SimDisk {
 
         private final class File implements DiskFile {
             private final Path path;
-            private final Content content;
+            private final SimFile content;
             private final Access access;
 
-            File(Path path, Content content, Access access) {
+            File(Path path, SimFile content, Access access) {
                 this.path = path;
                 this.content = content;
                 this.access = access;
@@ -286,44 +206,20 @@ final class SimDisk {
 
             @Override
             public void read(ByteBuffer target, long position) {
-                long at = position;
-                while (target.hasRemaining() && at < content.size) {
-                    int offset = (int) (at % PAGE_BYTES);
-                    int count =
-                            (int)
-                                    Math.min(
-                                            Math.min(target.remaining(), PAGE_BYTES - offset),
-                                            content.size - at);
-                    byte[] page = content.pages[(int) (at / PAGE_BYTES)];
-                    target.put(page == null ? ZEROS : page, offset, count);
-                    at += count;
-                }
+                content.read(target, position);
             }
 
             @Override
             public void write(ByteBuffer source, long position) throws IOException {
                 // The writer of a process that has ended must not wait for space.
-                if (isFull && isAlive() && position + source.remaining() > content.size) {
+                if (isFull && isAlive() && position + source.remaining() > content.size()) {
                     throw StorageException.diskFull(path, source.remaining());
                 }
                 boolean isLast = isLastChange();
-                int unit = isLast ? SECTOR_BYTES : PAGE_BYTES;
-                long at = position;
-                content.grow(position + source.remaining());
-                while (source.hasRemaining()) {
-                    int count = Math.min(source.remaining(), unit - (int) (at % unit));
-                    if (access == Access.WRITE) {
-                        content.remember((int) (at / PAGE_BYTES));
-                    }
-                    if (!isLast || random.nextBoolean()) {
-                        content.put(at, source.slice(source.position(), count));
-                    }
-                    source.position(source.position() + count);
-                    at += count;
+                if (isUnreliable) {
+                    content.record(position, source, isLast ? SimFile.TORN : world.nowNanos());
                 }
-                if (access == Access.WRITE_SYNCED) {
-                    content.syncedSize = content.size;
-                }
+                content.write(source, position, access, isLast ? random : null);
                 endIf(isLast);
             }
 
@@ -338,7 +234,7 @@ final class SimDisk {
 
             @Override
             public long size() {
-                return content.size;
+                return content.size();
             }
 
             @Override

@@ -7,16 +7,13 @@ import io.neurocache.raft.Message;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.sim.SimRandom;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A host with a disk, a clock and, most of the time, a running server. Single-threaded. */
-final class SimHost implements ClusterListener {
+public final class SimHost implements ClusterListener {
     private static final int STREAM = 64;
     private static final int MAX_TRACED = 200;
     private static final int MAX_NEXT_CHANGES = 3;
@@ -31,28 +28,31 @@ final class SimHost implements ClusterListener {
     private final SimDisk disk;
     private final long clockStart;
     private final int skewPermille;
-    private final SimEdge edge;
+    private final Edges edges;
+    private final DiskDamage damage;
     private long clockReadings;
     private long pausedUntil;
     private int diskMicros;
     private boolean hasLostDisk;
     private boolean isInTrouble;
+    private boolean isDamagedInUse;
     private int cutsLeft;
     private @Nullable SimProcess process;
     private @Nullable SimulatedServer server;
 
-    SimHost(int id, ServerPlan plan, Network network, ServerRules rules, Path directory) {
+    SimHost(int id, ServerLife life, ServerRules rules, Path directory) {
         this.id = id;
-        this.plan = plan;
-        this.network = network;
+        this.plan = life.plan();
+        this.network = life.network();
         this.world = network.world();
         this.rules = rules;
         this.directory = directory.resolve("n" + id);
         this.random = SimRandom.of(plan.seed(), STREAM + id);
-        this.disk = new SimDisk(random);
+        this.disk = new SimDisk(world, random, plan.damagesDisk());
+        this.damage = new DiskDamage(disk, random);
         this.clockStart = random.nextInt(1 << 30) * World.MICRO;
         this.skewPermille = random.between(-plan.skewPermille(), plan.skewPermille());
-        this.edge = new SimEdge(this, rules);
+        this.edges = life.edges();
         calm();
     }
 
@@ -72,10 +72,6 @@ final class SimHost implements ClusterListener {
         return disk;
     }
 
-    SimEdge edge() {
-        return edge;
-    }
-
     /** Returns the server if it is running. */
     @Nullable SimulatedServer server() {
         return server;
@@ -86,7 +82,7 @@ final class SimHost implements ClusterListener {
     }
 
     /** Runs a task on the event loop of the running server. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         if (process != null) {
             process.run(task);
         }
@@ -98,7 +94,7 @@ final class SimHost implements ClusterListener {
      * Returns the time on this host's clock, which may be too fast or too slow. No two readings are
      * equal; otherwise, Netty would sleep while an event loop shuts down.
      */
-    long nanoTime() {
+    public long nanoTime() {
         long now = world.nowNanos();
         return clockStart + now + now / 1000 * skewPermille + clockReadings++;
     }
@@ -109,16 +105,17 @@ final class SimHost implements ClusterListener {
     }
 
     /** Returns when something happens that takes this long, not counting a pause. */
-    long awakeNanos(long delay) {
+    public long awakeNanos(long delay) {
         return Math.max(world.nowNanos(), pausedUntil) + delay;
     }
 
-    boolean isPaused() {
+    /** Returns whether the threads of the server are stopped. */
+    public boolean isPaused() {
         return world.nowNanos() < pausedUntil;
     }
 
     /** Stops all threads of the server for a time. */
-    void pause(long nanos) {
+    public void pause(long nanos) {
         pausedUntil = world.nowNanos() + nanos;
     }
 
@@ -170,16 +167,18 @@ final class SimHost implements ClusterListener {
         SimProcess started = new SimProcess(this, new SimRandom(random.nextLong()));
         SimulatedServer created = new SimulatedServer(config(), started);
         process = started;
-        edge.forget();
+
         try {
-            created.start(this, edge);
+            created.start(this, edges.started(id, created));
         } catch (IOException | RuntimeException e) {
             if (started.isAlive()) {
                 world.violated("Recovery", "n" + id + " does not start: " + e);
             }
+            edges.ended(id, false);
             return;
         }
         server = created;
+        isDamagedInUse = false;
         rules.started(id, created.node());
         started.turned();
         world.trace("n" + id + " starts");
@@ -217,6 +216,7 @@ final class SimHost implements ClusterListener {
                 rules.checkStatistics(id, of);
             }
             world.trace("n" + id + " is killed");
+            edges.ended(id, false);
             killed.end(of);
         }
     }
@@ -232,6 +232,7 @@ final class SimHost implements ClusterListener {
         network.power(id, false);
         kill();
         disk.losePower();
+        edges.lostPower(id);
         world.trace("n" + id + " has no power");
     }
 
@@ -270,8 +271,14 @@ final class SimHost implements ClusterListener {
     /** Stops the server. If nothing interrupts that, damages its disk before the next start. */
     void damageDisk() {
         if (stop()) {
-            world.trace("n" + id + " has " + disk.damage());
+            world.trace("n" + id + " has " + damage.damage(true));
         }
+    }
+
+    /** Damages the disk, whether the server is running or not. */
+    void damageDiskInUse() {
+        isDamagedInUse = true;
+        world.trace("n" + id + " has " + damage.damage(false));
     }
 
     /** Stops the server as SIGTERM does. Returns whether it was running and ended cleanly. */
@@ -292,30 +299,13 @@ final class SimHost implements ClusterListener {
         }
         boolean isClean = stopped.isAlive();
         stopped.exited();
-        if (random.chance(300)) {
-            damageKeptState();
+        edges.ended(id, isClean);
+        if (random.chance(500)) {
+            world.trace("n" + id + " has " + damage.damageKeptState(directory.resolve("state")));
         }
         process = null;
         server = null;
         return isClean;
-    }
-
-    /**
-     * Cuts off the end of what the server has kept, from which it could start faster. A full disk
-     * leaves an empty file.
-     */
-    private void damageKeptState() {
-        Path kept = directory.resolve("state").resolve("kept.gz");
-        try {
-            if (Files.exists(kept)) {
-                byte[] bytes = Files.readAllBytes(kept);
-                int length = random.nextInt(bytes.length);
-                Files.write(kept, Arrays.copyOf(bytes, length % 2 == 0 ? 0 : length));
-                world.trace("n" + id + " loses the end of " + kept.getFileName());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Checks the server after its event loop has run. */
@@ -363,7 +353,10 @@ final class SimHost implements ClusterListener {
 
     @Override
     public void failed(String message) {
-        if (process != null && process.isAlive()) {
+        if (isDamagedInUse && message.contains("restart the server to repair it")) {
+            // As systemd does.
+            world.after(0, this::restart);
+        } else if (process != null && process.isAlive()) {
             world.violated("NoServerStops", "n" + id + " stopped by itself: " + message);
         }
     }

@@ -27,6 +27,10 @@ final class Troubles {
         this.world = life.world();
         this.random = random;
         life.hosts().forEach(SimHost::harass);
+        life.messageFaults().setRate(life.plan().messageFaultPermille());
+        if (life.plan().hasFigureEight()) {
+            steerElections();
+        }
         next();
         if (life.plan().losesDisk()) {
             world.after(random.between(0, 2_000) * World.MILLI, this::loseDisk);
@@ -38,6 +42,20 @@ final class Troubles {
         if (damaged != null) {
             world.after(World.SECOND, this::damageOnceFounded);
         }
+    }
+
+    private void steerElections() {
+        if (life.leader() != 0 && isFounded()) {
+            life.messageFaults().allowOnly(new FigureEight(life.leader(), random));
+        } else {
+            later(200, this::steerElections);
+        }
+    }
+
+    private boolean isFounded() {
+        return life.hosts().stream()
+                .map(SimHost::server)
+                .anyMatch(server -> server != null && server.node().commitIndex() > 0);
     }
 
     /** Damages the disk once more if its server is a follower. The leader must repair it alone. */
@@ -54,11 +72,7 @@ final class Troubles {
      */
     private void damageOnceFounded() {
         SimHost host = Objects.requireNonNull(damaged);
-        boolean isFounded =
-                life.hosts().stream()
-                        .map(SimHost::server)
-                        .anyMatch(server -> server != null && server.node().commitIndex() > 0);
-        if (isFounded) {
+        if (isFounded()) {
             damageDisk(host);
         } else if (!isOver) {
             world.after(World.SECOND / 4, this::damageOnceFounded);
@@ -73,6 +87,8 @@ final class Troubles {
         List<SimHost> followers = followers();
         if (followers.remove(host) && !followers.isEmpty() && random.nextBoolean()) {
             harmWhileAnotherIsLate(host, followers.getFirst(), host::damageDisk);
+        } else if (random.nextBoolean()) {
+            host.damageDiskInUse();
         } else {
             host.damageDisk();
             later(1_000, host::start);
@@ -204,6 +220,8 @@ final class Troubles {
         isOver = true;
         life.network().heal();
         life.network().weather(200, 0);
+        life.messageFaults().setRate(0);
+        life.messageFaults().allowOnly(_ -> true);
         life.hosts().forEach(SimHost::heal);
     }
 }

@@ -52,7 +52,8 @@ final class Visitors {
     }
 
     /** Starts all visits. */
-    void start() {
+    void start(SetClient set) {
+        every(80, set::add);
         every(20, this::sendAnything);
         every(500, this::purge);
         if (life.plan().storesObjects()) {
@@ -160,7 +161,10 @@ final class Visitors {
         if (server == null) {
             return;
         }
-        int count = random.chance(300) ? MAX_NAMES : 1 + random.nextInt(3);
+        int count =
+                life.plan().hasLargeRequests() && random.chance(300)
+                        ? MAX_NAMES
+                        : 1 + random.nextInt(3);
         List<ByteString> names = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             names.add(ByteString.utf8(LONG_NAME + i));

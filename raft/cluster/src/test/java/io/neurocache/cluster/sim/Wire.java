@@ -2,6 +2,7 @@ package io.neurocache.cluster.sim;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class Wire {
     private final End receiver;
     private final Deque<Segment> segments = new ArrayDeque<>();
     private final World.Alarm arrival;
+    private final UnaryOperator<byte[]> filter;
     private long timeoutNanos;
     private long lastNanos;
     private int unread;
@@ -54,6 +56,7 @@ final class Wire {
         this.to = to;
         this.sender = sender;
         this.receiver = receiver;
+        this.filter = network.newFilter(from, to);
         this.arrival = network.world().new Alarm(this::arrive);
     }
 
@@ -62,8 +65,11 @@ final class Wire {
     }
 
     void send(byte[] bytes) {
-        unread += bytes.length;
-        add(bytes);
+        byte[] passed = filter.apply(bytes);
+        if (passed.length > 0) {
+            unread += passed.length;
+            add(passed);
+        }
     }
 
     /** Ends the stream after all bytes. */

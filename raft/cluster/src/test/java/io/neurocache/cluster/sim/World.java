@@ -8,8 +8,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Virtual time: runs events in the order of time and sequence. Single-threaded. */
-final class World {
-    static final long MICRO = 1_000;
+public final class World {
+    /** A microsecond in nanoseconds. */
+    public static final long MICRO = 1_000;
+
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000_000_000;
 
@@ -34,7 +36,7 @@ final class World {
     }
 
     /** Returns the time since the start. Servers have their own clocks. */
-    long nowNanos() {
+    public long nowNanos() {
         return nowNanos;
     }
 
@@ -49,25 +51,29 @@ final class World {
     }
 
     /** Adds an observation to the digest. */
-    void note(long seen) {
+    public void note(long seen) {
         digest = SimRandom.mix(digest * 31 + seen);
     }
 
-    void trace(String line) {
+    /** Prints a line if the run is replayed. */
+    public void trace(String line) {
         if (tracer != null) {
             tracer.accept("%.6f %s".formatted((double) nowNanos / SECOND, line));
         }
     }
 
-    boolean isTraced() {
+    /** Returns whether the run is replayed. */
+    public boolean isTraced() {
         return tracer != null;
     }
 
-    void at(long nanos, Runnable action) {
+    /** Schedules an action for a time since the start. */
+    public void at(long nanos, Runnable action) {
         events.add(new Event(Math.max(nanos, nowNanos), planned++, action));
     }
 
-    void after(long delayNanos, Runnable action) {
+    /** Schedules an action. */
+    public void after(long delayNanos, Runnable action) {
         at(nowNanos + delayNanos, action);
     }
 
@@ -84,7 +90,12 @@ final class World {
         nowNanos = next.nanos;
         happened++;
         note(next.nanos);
-        next.action.run();
+        try {
+            next.action.run();
+        } catch (Violation e) {
+            // The writer of a full disk runs events, too, and would report it as its own failure.
+            violation = violation == null ? e : violation;
+        }
         if (violation != null) {
             throw violation;
         }

@@ -1,7 +1,6 @@
 package io.neurocache.raft.sim;
 
 import io.neurocache.base.Check;
-import io.neurocache.raft.RaftNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +25,6 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The core and the simulator with a planted bug: a piece of their source is replaced, compiled in
@@ -49,25 +47,19 @@ public final class Mutant {
      * @param sources the source folders, relative to the module
      * @param folder the folder of the packages in each of them, with a trailing slash
      * @param search searches up to a given number of simulations for a violation
-     * @param classPath one class from each folder or jar that is needed to compile
      */
     public record World(
-            List<Path> sources,
-            String folder,
-            Class<? extends IntFunction<String>> search,
-            List<Class<?>> classPath) {
+            List<Path> sources, String folder, Class<? extends IntFunction<String>> search) {
         /** The core and its simulator. */
         static final World RAFT =
                 new World(
                         List.of(Path.of("src/main/java"), Path.of("src/test/java")),
                         "io/neurocache/raft/",
-                        FirstViolation.class,
-                        List.of(RaftNode.class, Mutant.class, Check.class, NullMarked.class));
+                        FirstViolation.class);
 
-        /** Copies the lists. */
+        /** Copies the list. */
         public World {
             sources = List.copyOf(sources);
-            classPath = List.copyOf(classPath);
         }
 
         private Path pathOf(String file) {
@@ -126,8 +118,7 @@ public final class Mutant {
             throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
-        List<String> options =
-                List.of("-proc:none", "-nowarn", "-implicit:none", "-cp", classPath(world));
+        List<String> options = List.of("-proc:none", "-nowarn", "-implicit:none");
         try (Memory memory = new Memory(compiler.getStandardFileManager(diagnostics, null, null))) {
             List<JavaFileObject> units = new ArrayList<>();
             sources.forEach((file, text) -> units.add(new Source(world.folder() + file, text)));
@@ -141,14 +132,6 @@ public final class Mutant {
             memory.classes.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
             return classes;
         }
-    }
-
-    private static String classPath(World world) {
-        return world.classPath().stream()
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                .map(location -> Path.of(URI.create(location.toString())).toString())
-                .distinct()
-                .collect(Collectors.joining(System.getProperty("path.separator")));
     }
 
     private static final class Source extends SimpleJavaFileObject {

@@ -1,0 +1,31 @@
+package io.neurocache.cluster.sim;
+
+import io.neurocache.cluster.server.CacheListener;
+import io.neurocache.cluster.server.SimulatedServer;
+import java.util.List;
+
+/** The edges of the simulated hosts, and their clients. Single-threaded. */
+public interface Edges {
+    /** Starts the edge of a server that is about to start, and returns its side of the server. */
+    CacheListener started(int id, SimulatedServer server);
+
+    /** Ends the process of an edge, cleanly or not. */
+    void ended(int id, boolean isClean);
+
+    /** Drops what the host of an edge has not synced. Its process has ended. */
+    default void lostPower(int id) {}
+
+    /**
+     * Returns whether an edge holds a lease, although it has not applied the log up to an index.
+     */
+    boolean isLeasedBefore(int id, long index);
+
+    /** Starts the clients. */
+    default void startClients() {}
+
+    /** Stops the clients when the failures end. */
+    default void stopClients() {}
+
+    /** Checks that the edges of these members work again, and what their clients saw. */
+    default void check(List<Integer> members) {}
+}

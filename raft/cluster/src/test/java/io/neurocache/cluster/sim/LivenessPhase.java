@@ -1,0 +1,137 @@
+package io.neurocache.cluster.sim;
+
+import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.raft.sim.check.Violation;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The end of a run, when everything works again. Within time limits there must be a leader, each
+ * client must be served, each edge must hold a lease, and all members must reach the same state.
+ * Single-threaded.
+ */
+final class LivenessPhase {
+    /** After an outage of any length. A connection is given up after 3 s without a reply. */
+    private static final int LEADER_SECONDS = 10;
+
+    private static final int SERVED_SECONDS = 20;
+
+    private static final int FULL_SECONDS = 25;
+
+    /** A leader with a full disk passes on leadership after 5 s, and a client waits up to 6 s. */
+    private static final int MAX_IDLE_SECONDS = 12;
+
+    private static final int CONVERGED_SECONDS = 30;
+
+    private final ServerLife life;
+    private final List<RegisterClient> clients;
+
+    LivenessPhase(ServerLife life, List<RegisterClient> clients) {
+        this.life = life;
+        this.clients = clients;
+    }
+
+    void run(Troubles troubles, MemberOperator operator) throws IOException {
+        life.await("there is no leader", LEADER_SECONDS, () -> life.leader() != 0);
+        for (SimHost host : life.hosts()) {
+            if (host.hasLostDisk()) {
+                operator.addAgain(host.id());
+            }
+        }
+        troubles.damageFollower();
+        if (life.plan().fillsDisk() && life.configuration().voters().size() > 2) {
+            fillDisk(life.host(life.leader()));
+        }
+        int before = served();
+        life.await("some clients are not served", SERVED_SECONDS, () -> served() > before);
+        clients.forEach(RegisterClient::stop);
+        life.await(
+                "some edges get no lease",
+                CONVERGED_SECONDS,
+                () -> isInOneState() && areAllLeased());
+        life.edges().check(life.members());
+        life.await(
+                "the servers do not reach the same state",
+                CONVERGED_SECONDS,
+                () -> clients.stream().allMatch(RegisterClient::isIdle) && isInOneState());
+        long expected = stateOf(life.leader());
+        for (int id : life.members()) {
+            if (stateOf(id) != expected) {
+                throw new Violation("StateMachineSafety", "n" + id + " has a different state");
+            }
+        }
+        checkCatalog();
+    }
+
+    /** Fills the disk of the leader. Then another server must lead, so that writes succeed. */
+    private void fillDisk(SimHost host) {
+        life.world().trace("n" + host.id() + " has a full disk");
+        host.disk().setFull(true);
+        // Scheduled now, as the writer of a full disk waits.
+        life.world().after(FULL_SECONDS * World.SECOND, () -> host.disk().setFull(false));
+        expectWrites(written(), 0, FULL_SECONDS);
+        life.runFor(FULL_SECONDS + 1);
+    }
+
+    /** Checks once a second that there was a write not too long ago. */
+    private void expectWrites(int before, int idleSeconds, int secondsLeft) {
+        if (idleSeconds > MAX_IDLE_SECONDS) {
+            life.world().violated("Liveness", "a full disk stops all writes: " + life.describe());
+        }
+        if (secondsLeft > 0) {
+            life.world()
+                    .after(
+                            World.SECOND,
+                            () -> {
+                                int now = written();
+                                expectWrites(
+                                        now, now > before ? 0 : idleSeconds + 1, secondsLeft - 1);
+                            });
+        }
+    }
+
+    private int written() {
+        return clients.stream().mapToInt(RegisterClient::written).sum();
+    }
+
+    /** Checks that the catalog names no removed member as the holder of an object. */
+    private void checkCatalog() {
+        SimulatedServer server = life.host(life.leader()).server();
+        for (SimHost host : life.hosts()) {
+            if (server != null
+                    && !life.configuration().contains(host.id())
+                    && server.hasObjectOf(host.id())) {
+                throw new Violation(
+                        "CatalogHasOnlyMembers",
+                        "an object is said to be on n" + host.id() + ", which was removed");
+            }
+        }
+    }
+
+    private boolean areAllLeased() {
+        return life.members().stream()
+                .allMatch(id -> life.edges().isLeasedBefore(id, Long.MAX_VALUE));
+    }
+
+    private int served() {
+        return clients.stream().mapToInt(RegisterClient::completed).min().orElse(0);
+    }
+
+    private long stateOf(int id) throws IOException {
+        SimulatedServer server = life.host(id).server();
+        return server == null ? 0 : server.stateChecksum();
+    }
+
+    /** Returns whether all members have applied everything, and no membership change is left. */
+    private boolean isInOneState() {
+        int leader = life.leader();
+        if (leader == 0) {
+            return false;
+        }
+        long last = life.member(leader).lastIndex();
+        return !life.configuration().isJoint()
+                && life.members().stream()
+                        .map(id -> life.host(id).server())
+                        .allMatch(server -> server != null && server.appliedIndex() == last);
+    }
+}
