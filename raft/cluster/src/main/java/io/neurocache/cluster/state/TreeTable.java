@@ -1,8 +1,10 @@
 package io.neurocache.cluster.state;
 
+import io.neurocache.base.InvariantViolation;
 import io.neurocache.cluster.btree.BPlusTree;
 import io.neurocache.cluster.btree.TreeView;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.store.DamagedStateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
@@ -11,11 +13,13 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A table in a memory-mapped file: a {@link BPlusTree} whose values consist of the entry's index
- * (eight bytes) and the value.
+ * (eight bytes), the value, and a CRC-32C of key, index and value. The kernel may read a page from
+ * disk again at any time, so each read verifies it and may throw {@link DamagedStateException}.
  *
  * <p>The file is derived from snapshot and log. So it starts empty and is deleted on close, unless
  * the table is closed cleanly. Confined to the thread that applies entries, except for reading a
@@ -27,6 +31,9 @@ public final class TreeTable implements KvTable, AutoCloseable {
 
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final Path file;
     private final byte[] keyScratch = new byte[BPlusTree.MAX_KEY_BYTES];
@@ -72,8 +79,14 @@ public final class TreeTable implements KvTable, AutoCloseable {
 
     @Override
     public @Nullable KvEntry get(ByteString key) {
-        byte @Nullable [] cell = tree.get(scratch(key), key.length());
-        return cell == null ? null : entry(key, cell);
+        byte[] name = scratch(key);
+        byte @Nullable [] cell;
+        try {
+            cell = tree.get(name, key.length());
+        } catch (IndexOutOfBoundsException | NegativeArraySizeException | InvariantViolation e) {
+            throw new DamagedStateException(file, e);
+        }
+        return cell == null ? null : entry(file, key, cell);
     }
 
     /**
@@ -85,10 +98,12 @@ public final class TreeTable implements KvTable, AutoCloseable {
     public void put(KvEntry entry) {
         ByteString key = entry.key();
         ByteString value = entry.value();
-        int length = Long.BYTES + value.length();
+        int end = Long.BYTES + value.length();
+        int length = end + Integer.BYTES;
         byte[] cell = length <= MAX_SCRATCH_BYTES ? cellScratch : new byte[length];
         LONG.set(cell, 0, entry.index());
         System.arraycopy(value.backing(), value.offset(), cell, Long.BYTES, value.length());
+        INT.set(cell, end, checksum(key, cell, end));
         try {
             tree.put(scratch(key), key.length(), cell, length);
         } catch (IOException e) {
@@ -117,7 +132,8 @@ public final class TreeTable implements KvTable, AutoCloseable {
         tree.scan(
                 from,
                 (key, cell) ->
-                        startsWith(key, start) && visitor.visit(entry(ByteString.wrap(key), cell)));
+                        startsWith(key, start)
+                                && visitor.visit(entry(file, ByteString.wrap(key), cell)));
     }
 
     private byte[] scratch(ByteString key) {
@@ -137,9 +153,20 @@ public final class TreeTable implements KvTable, AutoCloseable {
                 && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
-    private static KvEntry entry(ByteString key, byte[] cell) {
+    private static KvEntry entry(Path file, ByteString key, byte[] cell) {
+        int end = cell.length - Integer.BYTES;
+        if (end < Long.BYTES || (int) INT.get(cell, end) != checksum(key, cell, end)) {
+            throw new DamagedStateException(file, null);
+        }
         long index = (long) LONG.get(cell, 0);
-        return new KvEntry(key, ByteString.wrap(cell, Long.BYTES, cell.length - Long.BYTES), index);
+        return new KvEntry(key, ByteString.wrap(cell, Long.BYTES, end - Long.BYTES), index);
+    }
+
+    private static int checksum(ByteString key, byte[] cell, int end) {
+        CRC32C crc = new CRC32C();
+        crc.update(key.backing(), key.offset(), key.length());
+        crc.update(cell, 0, end);
+        return (int) crc.getValue();
     }
 
     @Override
@@ -165,10 +192,10 @@ public final class TreeTable implements KvTable, AutoCloseable {
     /** {@inheritDoc} Close it on the thread that applies entries, after the last read. */
     @Override
     public View view() {
-        return new Frozen(tree.view());
+        return new Frozen(file, tree.view());
     }
 
-    private record Frozen(TreeView tree) implements View {
+    private record Frozen(Path file, TreeView tree) implements View {
         @Override
         public long size() {
             return tree.count();
@@ -176,7 +203,7 @@ public final class TreeTable implements KvTable, AutoCloseable {
 
         @Override
         public void scan(Visitor visitor) {
-            tree.forEach((key, cell) -> visitor.visit(entry(ByteString.wrap(key), cell)));
+            tree.forEach((key, cell) -> visitor.visit(entry(file, ByteString.wrap(key), cell)));
         }
 
         @Override

@@ -104,17 +104,6 @@ final class Connections {
         }
     }
 
-    /** Runs work whose failure affects only its caller. */
-    // An internal error is counted and logged, and stops nothing else.
-    @SuppressWarnings("CatchingUnchecked")
-    void isolate(Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException | Error e) {
-            internalError(e);
-        }
-    }
-
     /** Counts and logs an internal error that affects a single request or connection. */
     void internalError(Throwable cause) {
         long now = nanoClock.getAsLong();

@@ -6,6 +6,7 @@ import io.neurocache.raft.HardState;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.DamagedStateException;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
@@ -153,13 +154,26 @@ public final class Driver {
     }
 
     /** Runs work whose failure affects only its caller. */
+    // An internal error is counted and logged, and stops nothing else.
+    @SuppressWarnings("CatchingUnchecked")
     public void isolate(Runnable work) {
-        connections.isolate(work);
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            internalError(e);
+        }
     }
 
-    /** Counts and logs an internal error that affects a single request. */
+    /**
+     * Counts and logs an internal error that affects a single request. Only a {@link
+     * DamagedStateException} stops the server.
+     */
     public void internalError(Throwable cause) {
-        connections.internalError(cause);
+        if (cause instanceof DamagedStateException) {
+            execute(() -> crashed(cause));
+        } else {
+            connections.internalError(cause);
+        }
     }
 
     /**
@@ -198,6 +212,10 @@ public final class Driver {
 
     /** Stops the server after an unexpected exception. */
     void crashed(Throwable cause) {
+        if (cause instanceof DamagedStateException) {
+            fail(String.valueOf(cause.getMessage()));
+            return;
+        }
         log.error("n{} t{} internal error", node.id(), node.currentTerm(), cause);
         fail(
                 cause instanceof UncheckedIOException

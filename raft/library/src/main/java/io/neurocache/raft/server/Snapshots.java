@@ -1,11 +1,13 @@
 package io.neurocache.raft.server;
 
+import io.neurocache.base.InvariantViolation;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SnapshotOutput;
 import io.neurocache.raft.store.SnapshotStore;
+import io.neurocache.raft.store.StorageException;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import java.io.IOException;
@@ -160,6 +162,10 @@ public final class Snapshots {
             confirmWaiting(index());
             return;
         }
+        StorageException damage = store.damage();
+        if (damage != null) {
+            log.warn("n{} {}, taking a new snapshot", config.id(), damage.getMessage());
+        }
         StateMachine.Frozen frozen = machine.freeze();
         inFlight = frozen;
         long bytes = bytesSince;
@@ -185,12 +191,20 @@ public final class Snapshots {
         });
     }
 
+    // The top of a task on the worker.
+    @SuppressWarnings("CatchingUnchecked")
     private String write(StateMachine.Frozen frozen, SnapshotMeta meta) {
         try (SnapshotOutput out = store.create(meta)) {
             frozen.write(meta, out);
             return out.commit() ? "" : "a newer snapshot was received";
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
+        } catch (RuntimeException | InvariantViolation e) {
+            // The state is wrong. On the event loop, this stops the server.
+            loop.execute(() -> {
+                throw e;
+            });
+            return "the state machine cannot be read";
         }
     }
 
