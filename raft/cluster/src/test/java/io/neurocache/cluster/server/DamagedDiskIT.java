@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
@@ -14,6 +15,7 @@ import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.store.StorageException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,8 +23,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bytes of a server's log or snapshot change while it is down. */
+/** Bytes of a server's files change. */
 @Timeout(120)
 class DamagedDiskIT {
     private static final int KEYS = 40;
@@ -148,10 +152,18 @@ class DamagedDiskIT {
     }
 
     /** Nothing on its disk says that it has other members, but its settings do. */
-    @Test
-    void lostLogOfAClusterThatHasGrownIsRepairedByTheOthers() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostLogOfAClusterThatHasGrownIsRepairedByTheOthers(boolean hasSnapshot)
+            throws IOException {
         try (Servers servers = Servers.started(directory, 1)) {
             fill(servers);
+            if (hasSnapshot) {
+                try (Client client = servers.client(1)) {
+                    assertInstanceOf(
+                            Reply.Written.class, client.call(new ServerRequest.Snapshot(1)));
+                }
+            }
             grow(servers);
             servers.stop(1);
             Path log = servers.directory(1).resolve("log-0000000001.seg");
@@ -168,6 +180,38 @@ class DamagedDiskIT {
             servers.settle();
             assertHasKeys(servers, 1);
             assertVotes(servers, 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void valueDamagedInUseReachesNoClientAndNoSnapshot(boolean isSnapshot) throws IOException {
+        try (Servers servers = Servers.started(directory, 1)) {
+            servers.put("only", "acknowledged");
+            Path tree = servers.directory(1).resolve("state").resolve("kv-0.tree");
+            flip(tree, Files.readString(tree, StandardCharsets.ISO_8859_1).indexOf("acknowledged"));
+            try (Client client = servers.client(1)) {
+                client.send(
+                        isSnapshot
+                                ? new ServerRequest.Snapshot(1)
+                                : new KvRequest.Get(
+                                        1, ByteString.utf8("only"), Consistency.LINEARIZABLE));
+                Servers.await(
+                        () ->
+                                servers.failures()
+                                        .toString()
+                                        .contains("the disk has damaged " + tree),
+                        servers::states);
+            }
+            servers.stop(1);
+            servers.failures().clear();
+            servers.start(1);
+            servers.leader();
+            try (Client client = servers.client(1)) {
+                assertEquals(
+                        ByteString.utf8("acknowledged"),
+                        assertInstanceOf(Reply.Found.class, client.get("only")).value());
+            }
         }
     }
 

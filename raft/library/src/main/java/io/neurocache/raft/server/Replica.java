@@ -211,6 +211,10 @@ final class Replica {
 
     /** Continues after the state machine's content was replaced by a received snapshot. */
     void restored(SnapshotMeta snapshot) {
+        log.info(
+                "n{} installed the leader's snapshot at index {}",
+                node.id(),
+                snapshot.lastIncludedIndex());
         applier.restored();
         snapshots.restored(nanoClock.getAsLong());
         driver.listener().restored(snapshot);

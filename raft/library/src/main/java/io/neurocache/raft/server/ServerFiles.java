@@ -11,7 +11,6 @@ import io.neurocache.raft.store.SnapshotStore;
 import io.neurocache.raft.store.StorageListener;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,11 +100,18 @@ record ServerFiles(RaftServerConfig config, Environment environment, StateMachin
     /**
      * Returns whether other voters have what a damaged disk has lost.
      *
-     * @param latest the latest readable configuration; empty if all are damaged. Then the members
-     *     in the settings count
+     * @param latest the latest readable configuration; empty if all are damaged. A later one may be
+     *     damaged, so the members in the settings count, too
      */
     private boolean isRepairable(Configuration latest) {
-        Configuration members = latest.voters().isEmpty() ? config.initialMembers() : latest;
-        return !members.voters().equals(Set.of(config.id())) || members.isJoint();
+        Configuration settings = config.initialMembers();
+        // Without any members, the server was added to a cluster.
+        return hasOtherVoter(latest)
+                || hasOtherVoter(settings)
+                || (latest.voters().isEmpty() && settings.voters().isEmpty());
+    }
+
+    private boolean hasOtherVoter(Configuration members) {
+        return members.isJoint() || members.voters().stream().anyMatch(id -> id != config.id());
     }
 }

@@ -27,7 +27,6 @@ final class DamagedLog {
     private final ByteBuffer window = RecordReader.newWindow(WINDOW_BYTES);
     private HardState hardState;
     private Configuration configuration;
-    private boolean isEmpty = true;
 
     /**
      * Creates a log that is not read yet.
@@ -53,7 +52,9 @@ final class DamagedLog {
             try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
                 SegmentHeader header = header(path, file, generation);
                 hardState = hardState.repairing(header.firstIndex() - 1, header.termBefore());
-                read(new RecordReader(path, file, header, window));
+                if (file.size() > SegmentHeader.BYTES) {
+                    read(new RecordReader(path, file, header, window));
+                }
             }
         }
     }
@@ -81,10 +82,8 @@ final class DamagedLog {
             LogRecord record = reader.head();
             if (record == null) {
                 hasMore = reader.skipUnit();
-                isEmpty &= !hasMore;
                 continue;
             }
-            isEmpty = false;
             hardState = hardState.repairing(record.index(), record.term());
             if (record.type() == LogRecord.RECONFIGURE
                     && reader.isIntact(record)
@@ -99,11 +98,6 @@ final class DamagedLog {
     /** Returns the hard state of a server that has lost this log. */
     HardState hardState() {
         return hardState;
-    }
-
-    /** Returns whether there was nothing behind the headers. */
-    boolean isEmpty() {
-        return isEmpty;
     }
 
     /** Returns the latest readable configuration; empty if there is none. */

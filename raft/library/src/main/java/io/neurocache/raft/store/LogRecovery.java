@@ -44,6 +44,7 @@ final class LogRecovery {
     private final SnapshotMeta snapshot;
     private final SparseLogIndex map = new SparseLogIndex();
     private final ByteBuffer window;
+    private final int segmentBytes;
 
     LogRecovery(
             Disk disk,
@@ -55,6 +56,7 @@ final class LogRecovery {
         this.directory = directory;
         this.state = state;
         this.snapshot = snapshot;
+        this.segmentBytes = config.segmentBytes();
         int windowBytes = Math.min(MAX_WINDOW_BYTES, config.segmentBytes());
         this.window = RecordReader.newWindow(windowBytes);
     }
@@ -112,7 +114,10 @@ final class LogRecovery {
         }
     }
 
-    /** Checks that the segment with the end of the log exists. */
+    /**
+     * Checks that the segment with the end of the log exists and is not truncated. Otherwise the
+     * server cannot know which entries it has acknowledged, and must not vote.
+     */
     void checkNewest() throws IOException {
         List<Integer> generations = Segments.generations(disk, directory);
         int newest = generations.isEmpty() ? 0 : generations.getLast();
@@ -131,6 +136,13 @@ final class LogRecovery {
                             + " as the newest segment, but there are "
                             + (newest - state.generation())
                             + " newer ones");
+        }
+        Path path = Segments.path(directory, newest);
+        try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
+            if (file.size() < segmentBytes) {
+                // Throws unless the segment was created with this size.
+                SegmentHeader.read(path, file);
+            }
         }
     }
 

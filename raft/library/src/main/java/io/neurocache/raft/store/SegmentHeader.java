@@ -42,6 +42,9 @@ record SegmentHeader(
     static final int BYTES = 4096;
     static final int FORMAT_VERSION = 2;
 
+    /** A higher number is damage, not a format. */
+    private static final int MAX_VERSION = 99;
+
     /** "NEUROLOG" read as a little-endian long. */
     static final long MAGIC = 0x474f4c4f5255454eL;
 
@@ -68,9 +71,7 @@ record SegmentHeader(
         ByteBuffer bytes = ByteBuffer.allocateDirect(USED_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(bytes, 0);
         if (bytes.hasRemaining()) {
-            throw new StorageException(
-                    StorageException.Kind.FOREIGN_FILE,
-                    path + " is not a log segment; it was not changed");
+            throw StorageException.corrupt(path, file.size(), "the file ends within its header");
         }
         if (bytes.getLong(0) != MAGIC) {
             throw StorageException.corrupt(path, 0, "it does not start like a log segment");
@@ -78,7 +79,7 @@ record SegmentHeader(
         int version = bytes.getInt(8);
         // If the checksum fits our version, the disk has damaged the version.
         boolean fits = bytes.getInt(CRC_OFFSET) == crc(bytes.putInt(8, FORMAT_VERSION));
-        if (version != FORMAT_VERSION && !fits) {
+        if (version != FORMAT_VERSION && !fits && version >= 1 && version <= MAX_VERSION) {
             throw new StorageException(
                     StorageException.Kind.OTHER_VERSION,
                     path

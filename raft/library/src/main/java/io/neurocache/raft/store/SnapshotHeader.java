@@ -28,6 +28,9 @@ import java.util.zip.CRC32C;
 record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
     static final int FORMAT_VERSION = 2;
 
+    /** A higher number is damage, not a format. */
+    private static final int MAX_VERSION = 99;
+
     private static final int GZIP_BYTES = 10;
     private static final int FIXED_BYTES = GZIP_BYTES + 2 + 4;
     private static final int META_BYTES = 28;
@@ -76,7 +79,7 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
         file.read(bytes, 0);
         // If the checksum fits our version, the disk has damaged the version.
         boolean fits = !bytes.hasRemaining() && fitsOurVersion(bytes, end);
-        if (version != FORMAT_VERSION && !fits) {
+        if (version != FORMAT_VERSION && !fits && version >= 1 && version <= MAX_VERSION) {
             throw new StorageException(
                     StorageException.Kind.OTHER_VERSION,
                     path

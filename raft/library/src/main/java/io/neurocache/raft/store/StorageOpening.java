@@ -152,7 +152,7 @@ final class StorageOpening {
         DamagedLog log = new DamagedLog(disk, directory, state.content(), snapshot);
         log.read();
         boolean isRepairing = log.hardState().isRepairing();
-        boolean hasLostNothing = snapshots.damage() == null && log.isEmpty() && !isRepairing;
+        boolean hasLostNothing = snapshots.damage() == null && !isRepairing;
         if (!hasLostNothing && !(isRepairing && isRepairable.test(log.configuration()))) {
             throw found;
         }

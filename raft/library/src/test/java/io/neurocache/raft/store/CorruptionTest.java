@@ -162,6 +162,28 @@ class CorruptionTest {
     }
 
     @Test
+    void garbageInTheHeaderIsNoOtherVersion() throws IOException {
+        byte[] bytes = disk.bytes("log-0000000002.seg");
+        Arrays.fill(bytes, 8, 16, (byte) -1);
+        disk.put("log-0000000002.seg", bytes);
+        assertTrue(isRepairing(disk, "garbage"));
+    }
+
+    @Test
+    void truncatedSegmentIsRepairableUnlessItIsTheNewest() throws IOException {
+        for (int length : List.of(0, 100, 4_100, 5_001)) {
+            MemoryDisk older = disk.copy();
+            older.put(
+                    "log-0000000001.seg", Arrays.copyOf(disk.bytes("log-0000000001.seg"), length));
+            assertTrue(isRepairing(older, length + " bytes"));
+            MemoryDisk newest = disk.copy();
+            newest.put(
+                    "log-0000000002.seg", Arrays.copyOf(disk.bytes("log-0000000002.seg"), length));
+            assertThrows(StorageException.class, () -> openRepairable(newest));
+        }
+    }
+
+    @Test
     void headerOfAnEarlierSegmentIsRepairable() throws IOException {
         byte[] bytes = disk.bytes("log-0000000002.seg");
         System.arraycopy(disk.bytes("log-0000000001.seg"), 0, bytes, 0, SegmentHeader.BYTES);
@@ -254,6 +276,8 @@ class CorruptionTest {
         MemoryDisk empty = new MemoryDisk();
         TestStorage.open(empty, directory).close();
         empty.flip(Segments.path(directory, 1).getFileName().toString(), 30, 1);
+        // The rest of a torn first batch.
+        empty.flip("log-0000000001.seg", SegmentHeader.BYTES + 600, 1);
         try (TestStorage storage = TestStorage.open(empty, directory)) {
             assertEquals(0, storage.log().lastIndex());
             assertEquals(HardState.INITIAL, storage.storage().hardState());
@@ -323,13 +347,13 @@ class CorruptionTest {
         disk.put("log-0000000001.seg", new byte[TestStorage.SEGMENT_BYTES]);
         refused(StorageException.Kind.CORRUPT, "log-0000000001.seg");
         disk.put("log-0000000001.seg", new byte[0]);
-        refused(StorageException.Kind.FOREIGN_FILE, "log-0000000001.seg");
+        refused(StorageException.Kind.CORRUPT, "log-0000000001.seg");
     }
 
     @Test
     void otherFormatsAndFilesOfAnotherNodeAreRejected() {
         // Another version also has another checksum.
-        disk.flip("log-0000000002.seg", 8, 2);
+        disk.flip("log-0000000002.seg", 8, 1);
         disk.flip("log-0000000002.seg", 48, 1);
         refused(StorageException.Kind.OTHER_VERSION, "log-0000000002.seg");
         disk.flip("state-0", 8, 2);
