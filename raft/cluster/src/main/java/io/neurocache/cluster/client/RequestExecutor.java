@@ -142,6 +142,9 @@ final class RequestExecutor implements AutoCloseable {
 
         private @Nullable RaftClientException lastFailure;
 
+        /** The error of a server that tried to serve the request. Redirects must not hide it. */
+        private @Nullable RaftClientException serverFailure;
+
         Round(Request request, boolean isRetryable, long deadline) {
             this.request = request;
             this.isRetryable = isRetryable;
@@ -162,6 +165,7 @@ final class RequestExecutor implements AutoCloseable {
                 }
                 Reply reply = tryEndpoint(endpoint);
                 if (reply instanceof Reply.NotLeader(String leader, String message)) {
+                    clearServerFailure(endpoint);
                     lastFailure =
                             RaftClientException.of(
                                     ErrorCode.NOT_LEADER, message, endpoint, mayHaveHappened);
@@ -225,6 +229,10 @@ final class RequestExecutor implements AutoCloseable {
                     new RaftClientException(
                             kind, describe(e), endpoint.toString(), mayHaveHappened);
             failure.initCause(e);
+            // The deadline of the call may cut the last attempt short.
+            if (!(e instanceof SocketTimeoutException)) {
+                clearServerFailure(endpoint);
+            }
             // An error from a server is more useful than a failed connection to another one.
             if (lastFailure == null || sent || kind == Reason.UNAUTHORIZED) {
                 lastFailure = failure;
@@ -288,10 +296,26 @@ final class RequestExecutor implements AutoCloseable {
                     };
             mayHaveHappened |= code.mayHaveHappened() && !isRead();
             lastFailure = RaftClientException.of(code, failed.message(), endpoint, mayHaveHappened);
+            if (code == ErrorCode.NO_LEADER) {
+                clearServerFailure(endpoint);
+            } else {
+                serverFailure = lastFailure;
+            }
             return !retry;
         }
 
+        private void clearServerFailure(Endpoint endpoint) {
+            if (serverFailure != null && serverFailure.endpoint().equals(endpoint.toString())) {
+                serverFailure = null;
+            }
+        }
+
         RaftClientException failure() {
+            RaftClientException cause = serverFailure;
+            if (cause != null) {
+                return new RaftClientException(
+                        cause.reason(), cause.getMessage(), cause.endpoint(), mayHaveHappened);
+            }
             RaftClientException last = lastFailure;
             if (last == null) {
                 return new RaftClientException(

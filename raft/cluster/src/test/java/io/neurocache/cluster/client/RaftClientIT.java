@@ -158,4 +158,20 @@ class RaftClientIT {
             assertEquals(1, ((KvRequest.Put) server.requests().get(1)).writeId().seq());
         }
     }
+
+    @Test
+    void aRedirectDoesNotHideTheErrorOfTheLeader() throws IOException {
+        Reply failed = new Reply.Failed(ErrorCode.INTERNAL, "damaged");
+        try (FakeServer leader = new FakeServer(_ -> Optional.of(failed));
+                FakeServer first = new FakeServer(_ -> redirect(leader));
+                FakeServer second = new FakeServer(_ -> redirect(leader));
+                RaftClient client = client(3_000, leader, first, second)) {
+            RaftClientException e =
+                    assertThrows(
+                            RaftClientException.class,
+                            () -> client.get(KEY, Consistency.LINEARIZABLE));
+            assertEquals("damaged", e.getMessage());
+            assertEquals(leader.endpoint().toString(), e.endpoint());
+        }
+    }
 }
