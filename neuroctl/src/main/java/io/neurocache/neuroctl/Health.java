@@ -11,15 +11,14 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -74,6 +73,15 @@ record Health(List<Node> nodes, List<String> behind) {
             return status.isPresent()
                     && (status.get().leader() == HardState.NONE
                             || status.get().applied() < leader.commit());
+        }
+
+        boolean hasRole(String role) {
+            return status.isPresent() && status.get().role().equals(role);
+        }
+
+        /** Returns whether the member runs, but has lost all or some of its Raft data. */
+        boolean lacksData() {
+            return hasRole(NodeStatus.LOST_DISK) || hasRole(NodeStatus.REPAIRING);
         }
 
         private static String name(NodeStatus status) {
@@ -219,7 +227,7 @@ record Health(List<Node> nodes, List<String> behind) {
                 .orElse(0);
     }
 
-    private Optional<NodeStatus> leader() {
+    Optional<NodeStatus> leader() {
         // A deposed leader may not know it yet: the highest term wins.
         return nodes.stream()
                 .flatMap(node -> node.status().stream())
@@ -227,11 +235,14 @@ record Health(List<Node> nodes, List<String> behind) {
                 .max(Comparator.comparingLong(NodeStatus::term));
     }
 
-    /** Returns whether a majority of the voters responds. */
+    /** Returns whether a majority of the voters responds and is not rejected. */
     private boolean hasQuorum() {
         long voters = nodes.stream().filter(Node::votes).count();
         long reachable =
-                nodes.stream().filter(node -> node.votes() && node.status().isPresent()).count();
+                nodes.stream()
+                        .filter(node -> node.votes() && node.status().isPresent())
+                        .filter(node -> !node.hasRole(NodeStatus.LOST_DISK))
+                        .count();
         return reachable > voters / 2;
     }
 
@@ -244,13 +255,9 @@ record Health(List<Node> nodes, List<String> behind) {
         return reachable() == nodes.size() && leader().isPresent() && behind.isEmpty();
     }
 
-    /** Returns what the nodes report as wrong; once if several do. */
+    /** Returns what the nodes report as wrong, unless their statuses contradict it. */
     List<EdgeMetrics.Problem> problems() {
-        Map<String, EdgeMetrics.Problem> byId = new LinkedHashMap<>();
-        for (Node node : nodes) {
-            node.edge().problems().forEach(problem -> byId.putIfAbsent(problem.id(), problem));
-        }
-        return List.copyOf(byId.values());
+        return CurrentProblems.of(this);
     }
 
     String summary() {
@@ -274,16 +281,22 @@ record Health(List<Node> nodes, List<String> behind) {
                             leader.node(),
                             leader.term());
         }
-        String unreachable =
-                nodes.stream()
-                        .filter(node -> node.status().isEmpty())
-                        .map(Node::name)
-                        .collect(Collectors.joining(", "));
         return "Degraded: "
-                + (unreachable.isEmpty() ? "" : unreachable + " unreachable, ")
-                + (behind.isEmpty()
-                        ? ""
-                        : String.join(", ", behind) + " lagging behind the leader, ")
+                + describe(node -> node.status().isEmpty(), "unreachable")
+                + describe(node -> node.hasRole(NodeStatus.LOST_DISK), "rejected after losing data")
+                + describe(node -> node.hasRole(NodeStatus.REPAIRING), "repairing")
+                + describe(this::isLagging, "lagging behind the leader")
                 + (hasQuorum() ? "quorum intact" : "no quorum reachable from here");
+    }
+
+    /** Returns whether a member is behind although it has its data. */
+    boolean isLagging(Node node) {
+        return behind.contains(node.name()) && !node.lacksData();
+    }
+
+    private String describe(Predicate<Node> filter, String state) {
+        String names =
+                nodes.stream().filter(filter).map(Node::name).collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : names + " " + state + ", ";
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.protocol.NodeStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the summary of the cluster's health. */
@@ -120,5 +121,58 @@ class HealthTest {
                 node.row(9, EdgeMetrics.NONE));
         EdgeMetrics earlier = new EdgeMetrics(60, 8, 1, 0.5, 0.1, List.of());
         assertEquals(20.0, edge.requestsSince(earlier));
+    }
+
+    /** Creates a node that reports errors whose messages are their ids. */
+    private static Health.Node reporting(int id, String role, int leader, String... problems) {
+        NodeStatus status =
+                new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, List.of());
+        List<EdgeMetrics.Problem> errors =
+                Stream.of(problems)
+                        .map(each -> new EdgeMetrics.Problem(each, "error", each, ""))
+                        .toList();
+        EdgeMetrics edge = new EdgeMetrics(0, 0, 0, 0, 0, errors);
+        return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");
+    }
+
+    private static List<String> messages(Health health) {
+        return health.problems().stream().map(EdgeMetrics.Problem::message).toList();
+    }
+
+    @Test
+    void aNodeThatLostItsDataIsNamedAndNeitherDownNorLagging() {
+        Health.Node leader = reporting(1, "leader", 1, "node-down:n2", "replica-lagging:n2");
+        Health.Node lost = reporting(2, NodeStatus.LOST_DISK, 0, "lost-disk", "no-leader");
+        Health health = new Health(List.of(leader, lost, up(3, "follower")), List.of("n2"));
+        assertEquals("Degraded: n2 rejected after losing data, quorum intact", health.summary());
+        assertEquals(List.of("n2: lost-disk"), messages(health));
+    }
+
+    @Test
+    void withoutALeaderOnlyAnUnreachableNodeIsDown() {
+        Health.Node intact =
+                reporting(1, "follower", 0, "no-leader", "node-down:n2", "node-down:n3");
+        Health.Node damaged = reporting(2, NodeStatus.REPAIRING, 0, "no-leader", "repairing");
+        assertEquals(
+                List.of("n1, n2: no-leader", "node-down:n3", "n2: repairing"),
+                messages(new Health(List.of(intact, damaged, DOWN))));
+    }
+
+    @Test
+    void problemsThatTheStatusesContradictAreLeftOut() {
+        Health.Node leader =
+                reporting(1, "leader", 1, "only-member", "replica-lagging:n2", "node-down:n9");
+        Health.Node back = reporting(2, "follower", 1, "no-leader", "lost-disk", "repairing");
+        assertEquals(List.of(), messages(new Health(List.of(leader, back))));
+        assertEquals(List.of("n1: only-member"), messages(new Health(List.of(leader))));
+    }
+
+    @Test
+    void aRunningNodeThatAPeerCouldNotReachIsAWarning() {
+        Health health =
+                new Health(List.of(reporting(1, "leader", 1, "node-down:n2"), up(2, "follower")));
+        assertTrue(health.isHealthy());
+        assertEquals(
+                List.of("n2 is running, but n1 recently could not reach it."), messages(health));
     }
 }
