@@ -1,5 +1,6 @@
 package io.neurocache.neuroctl;
 
+import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.cluster.recovery.ClusterRecovery.Restored;
@@ -49,7 +50,7 @@ final class SnapshotCommands {
 
                     Options:
                       --data-dir DIR         New or empty data directory. Required.
-                      --id ID                Id of the node that will use it. Default: 1.
+                      --id ID                Id of the one node to restore; the others join it. Default: 1.
                     """,
                     SnapshotCommands::restore);
 
@@ -60,10 +61,53 @@ final class SnapshotCommands {
     /** Where a node keeps its Raft data within its data directory. */
     private static final String RAFT = "raft";
 
+    private static final int MAX_DOWNLOADS = 3;
+
+    private static final String NEXT_STEPS =
+            """
+            Tokens that were revoked later are valid again. Objects without an origin are lost.
+            Restore on one node only: each restored directory is a cluster of its own. Next:
+              1. In nodes.yaml, give all other nodes "role: joins".
+              2. Start this node with the restored directory, and the others with empty ones.
+              3. Add each of the others: neuroctl cluster add --help. Then remove "role: joins".
+              4. Check neuroctl token list, and revoke those tokens again.\
+            """;
+
     private SnapshotCommands() {}
 
     private static int save(Arguments arguments, Io io) throws IOException {
-        long index = io.client().snapshot();
+        Path file = Path.of(arguments.at(0));
+        // A pipe or a device cannot take back what it has received.
+        boolean mayStartOver = !Files.exists(file) || Files.isRegularFile(file);
+        for (int attempt = 1; ; attempt++) {
+            long index = io.client().snapshot();
+            try {
+                return save(index, arguments, io);
+            } catch (RaftClientException e) {
+                if (!mayStartOver
+                        || attempt == MAX_DOWNLOADS
+                        || e.reason() == RaftClientException.Reason.TIMEOUT) {
+                    throw downloadFailed(e);
+                }
+                // The leader replaces a snapshot that it has found damaged.
+                io.info("starting over: " + e.getMessage());
+            }
+        }
+    }
+
+    private static IOException downloadFailed(RaftClientException e) {
+        return switch (e.reason()) {
+            case REJECTED, NOT_FOUND ->
+                    new CommandException(
+                            ExitCode.FAILED,
+                            e.getMessage() + " (" + e.endpoint() + ")",
+                            "try again; if it fails again, check the log and the disk of that"
+                                    + " node");
+            case UNREACHABLE, TIMEOUT, NO_LEADER, OVERLOADED, UNAUTHORIZED, PROTOCOL_ERROR -> e;
+        };
+    }
+
+    private static int save(long index, Arguments arguments, Io io) throws IOException {
         JsonObject json = new JsonObject().put("index", index);
         if (!arguments.at(0).isEmpty()) {
             long[] bytes = {0};
@@ -119,11 +163,24 @@ final class SnapshotCommands {
                     "This copy ends at term %d, index %d. The new cluster lacks what was written later."
                                     .formatted(restored.term(), restored.index())
                             + " Do not start the old cluster again.");
+            io.info(NEXT_STEPS);
         } catch (ZipException e) {
             throw new CommandException(
                     ExitCode.FAILED,
                     source + " is not a complete snapshot: " + e.getMessage(),
                     "use a file from \"neuroctl snapshot save\"");
+        } catch (IOException e) {
+            if (!Files.isDirectory(source)) {
+                throw e;
+            }
+            CommandException failure =
+                    new CommandException(
+                            ExitCode.FAILED,
+                            String.valueOf(e.getMessage()),
+                            "use the data directory of a stopped node; if it is damaged, restore"
+                                + " another node's, a backup, or raft/raft-ID.snap if it exists");
+            failure.initCause(e);
+            throw failure;
         }
         return ExitCode.OK;
     }

@@ -160,6 +160,7 @@ record Node(
                             certificateManager,
                             events,
                             accessLog,
+                            RaftSettings.expectsPeers(settings),
                             data.path(),
                             data.history());
             ClusterConfig clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());

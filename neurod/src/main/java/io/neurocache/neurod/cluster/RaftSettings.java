@@ -41,6 +41,12 @@ public final class RaftSettings {
         }
     }
 
+    /** Returns whether nodes.yaml lists other nodes, apart from those that wait to be added. */
+    public static boolean expectsPeers(Settings settings) {
+        return settings.nodes().stream()
+                .anyMatch(each -> each.id() != settings.id() && each.role() != Nodes.Role.JOINS);
+    }
+
     /** Returns the initial members; empty if this node joins an existing cluster. */
     private static List<MemberAddress> initialMembers(Settings settings) {
         int own = settings.id();

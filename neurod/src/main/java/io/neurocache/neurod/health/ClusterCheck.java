@@ -8,14 +8,33 @@ import io.neurocache.raft.HardState;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks the leader, the lease and the other members. Confined to one thread. */
 final class ClusterCheck {
-    private final Cluster cluster;
-    private final ReplicaLag replicaLag = new ReplicaLag();
+    private static final Logger log = LoggerFactory.getLogger(ClusterCheck.class);
 
-    ClusterCheck(Cluster cluster) {
+    private static final Finding ONLY_MEMBER =
+            new Finding(
+                    Kind.ONLY_MEMBER,
+                    Severity.ERROR,
+                    "",
+                    0,
+                    "This node is the only member of its cluster, but nodes.yaml lists others."
+                            + " Purges and keys do not reach them.",
+                    "Keep the data of one node. Start the others with empty data directories and"
+                        + " \"role: joins\", and add them: neuroctl cluster add --help. To run this"
+                        + " node alone, remove the others from nodes.yaml and restart it.");
+
+    private final Cluster cluster;
+    private final boolean expectsPeers;
+    private final ReplicaLag replicaLag = new ReplicaLag();
+    private boolean wasOnlyMember;
+
+    ClusterCheck(Cluster cluster, boolean expectsPeers) {
         this.cluster = cluster;
+        this.expectsPeers = expectsPeers;
     }
 
     /**
@@ -24,6 +43,7 @@ final class ClusterCheck {
      * @param down the ids of members that this node cannot reach
      */
     void run(List<Finding> findings, NodeStatus status, List<Integer> down, long nowNanos) {
+        checkOnlyMember(findings, status);
         if (status.role().equals(NodeStatus.REPAIRING)) {
             findings.add(
                     new Finding(
@@ -31,7 +51,9 @@ final class ClusterCheck {
                             Severity.WARNING,
                             "",
                             0,
-                            "The disk has damaged Raft data. The other nodes are replacing it.",
+                            status.leader() == HardState.NONE
+                                    ? "The disk has damaged Raft data. Replacing it needs a leader."
+                                    : "The disk has damaged Raft data. The leader is replacing it.",
                             "Check the disk. If most nodes report this and there is no leader,"
                                     + " restore a snapshot: neuroctl snapshot restore --help"));
         }
@@ -106,5 +128,18 @@ final class ClusterCheck {
                             "n" + id + " is behind in the log.",
                             "See the log of that node, and whether its disk is slow."));
         }
+    }
+
+    /** Detects a cluster that was split, for example by restoring a snapshot on each node. */
+    private void checkOnlyMember(List<Finding> findings, NodeStatus status) {
+        boolean isOnlyMember =
+                expectsPeers && status.role().equals("leader") && status.peers().isEmpty();
+        if (isOnlyMember) {
+            findings.add(ONLY_MEMBER);
+            if (!wasOnlyMember) {
+                log.warn("{} {}", ONLY_MEMBER.message(), ONLY_MEMBER.hint());
+            }
+        }
+        wasOnlyMember = isOnlyMember;
     }
 }

@@ -21,6 +21,7 @@ record Finding(
         LEASE_LOST(5),
         LOST_DISK(1),
         REPAIRING(1),
+        ONLY_MEMBER(0),
         DISK_FULL(1),
         DISK_READ_ONLY(1),
         CERTIFICATE_EXPIRING(1),

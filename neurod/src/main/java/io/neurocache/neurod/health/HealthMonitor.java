@@ -48,6 +48,7 @@ public final class HealthMonitor {
      * Creates a monitor.
      *
      * @param security returns the certificate for connections between nodes
+     * @param expectsPeers whether nodes.yaml lists other members
      * @param data the data directory
      */
     public HealthMonitor(
@@ -57,6 +58,7 @@ public final class HealthMonitor {
             Cluster cluster,
             NodeEvents events,
             Optional<AccessLog> accessLog,
+            boolean expectsPeers,
             Path data,
             InstantSource clock) {
         this.events = events;
@@ -64,7 +66,7 @@ public final class HealthMonitor {
         this.clock = clock;
         this.tracker = new ProblemTracker(this::publish);
         this.traffic = new TrafficCheck(edge);
-        this.members = new ClusterCheck(cluster);
+        this.members = new ClusterCheck(cluster, expectsPeers);
         this.node = new NodeCheck(edge, security, data, accessLog);
         this.reload = new Reload("", clock.millis());
     }

@@ -53,6 +53,7 @@ public final class NodeMetrics implements AutoCloseable {
     /**
      * Creates the collector. The node's uptime starts here.
      *
+     * @param expectsPeers whether nodes.yaml lists other members
      * @param data the data directory, whose disk is checked
      * @param historyFile keeps the metrics of the last days
      */
@@ -66,6 +67,7 @@ public final class NodeMetrics implements AutoCloseable {
             CertificateManager certificateManager,
             NodeEvents events,
             Optional<AccessLog> accessLog,
+            boolean expectsPeers,
             Path data,
             Path historyFile) {
         this.edge = edge;
@@ -85,6 +87,7 @@ public final class NodeMetrics implements AutoCloseable {
                         cluster,
                         events,
                         accessLog,
+                        expectsPeers,
                         data,
                         Clock.systemUTC());
         this.history = new MetricsHistory(historyFile, raft.status().node(), events.annotations());

@@ -18,9 +18,32 @@ class ClusterCheckTest {
     private static List<Finding> findings(String role, int leader, long last, List<Integer> down) {
         NodeStatus status =
                 new NodeStatus(2, "1", 5, role, 7, leader, last, last, last, 0, 2, 1, List.of());
+        return findings(status, true, down);
+    }
+
+    private static List<Finding> findings(
+            NodeStatus status, boolean expectsPeers, List<Integer> down) {
         List<Finding> findings = new ArrayList<>();
-        new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0)).run(findings, status, down, 0);
+        new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), expectsPeers)
+                .run(findings, status, down, 0);
         return findings;
+    }
+
+    @Test
+    void theOnlyMemberReportsThatOtherNodesAreListed() {
+        assertEquals(List.of("only-member"), found("leader", 2));
+        assertEquals(List.of(), findings(leaderOf(), false, List.of()));
+        assertEquals(List.of(), findings(leaderOf(new NodeStatus.Peer(1, 9, 1)), true, List.of()));
+    }
+
+    private static NodeStatus leaderOf(NodeStatus.Peer... peers) {
+        return new NodeStatus(2, "1", 5, "leader", 7, 2, 9, 9, 9, 0, 2, 1, List.of(peers));
+    }
+
+    @Test
+    void damagedDataIsNotReplacedWithoutALeader() {
+        String message = findings(NodeStatus.REPAIRING, 0, 9, List.of()).getFirst().message();
+        assertTrue(message.contains("needs a leader"), message);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
@@ -49,11 +50,15 @@ class LostMajoritySlowIT {
         assertEquals(2, commands.size(), "from a backup, and from a survivor");
         for (String command : commands) {
             Path restored = folder.resolve("restored-" + commands.indexOf(command));
-            neuroctl(
-                    command.substring("neuroctl ".length())
-                            .replace("/var/lib/neurocache/new", restored.toString())
-                            .replace("/var/lib/neurocache/1", survivor.toString())
-                            .replace("backup.snap", backup.toString()));
+            String output =
+                    neuroctl(
+                            command.substring("neuroctl ".length())
+                                    .replace("/var/lib/neurocache/new", restored.toString())
+                                    .replace("/var/lib/neurocache/1", survivor.toString())
+                                    .replace("backup.snap", backup.toString()));
+            for (String warning : List.of("one node only", "valid again", "origin are lost")) {
+                assertTrue(output.contains(warning), output);
+            }
             assertServesTheKeys(restored);
         }
     }
@@ -72,7 +77,7 @@ class LostMajoritySlowIT {
         }
     }
 
-    private static void neuroctl(String arguments) throws IOException, InterruptedException {
+    private static String neuroctl(String arguments) throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -84,5 +89,6 @@ class LostMajoritySlowIT {
         Process process = Subprocess.builder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), arguments + "\n" + output);
+        return output;
     }
 }

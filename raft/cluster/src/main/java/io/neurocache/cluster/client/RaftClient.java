@@ -262,8 +262,10 @@ public final class RaftClient implements AutoCloseable {
      * @param offset the position of the chunk in the file
      */
     public Reply.Piece readSnapshot(long index, long offset) throws IOException {
+        // Not retried: other servers have other files, even for the same index.
         Reply reply =
-                requestExecutor.call(new ServerRequest.ReadSnapshot(nextId(), index, offset), true);
+                requestExecutor.call(
+                        new ServerRequest.ReadSnapshot(nextId(), index, offset), false);
         if (reply instanceof Reply.Piece piece) {
             return piece;
         }

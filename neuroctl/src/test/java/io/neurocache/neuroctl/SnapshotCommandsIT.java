@@ -1,0 +1,94 @@
+package io.neurocache.neuroctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.client.FakeServer;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Saves and restores damaged data. */
+class SnapshotCommandsIT {
+    private static final Reply NOT_FOUND = new Reply.Failed(ErrorCode.NOT_FOUND, "not found");
+
+    @TempDir Path folder;
+
+    private final AtomicInteger snapshots = new AtomicInteger();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    private int run(String... args) {
+        return new Neuroctl(
+                        InputStream.nullInputStream(),
+                        OutputStream.nullOutputStream(),
+                        new PrintStream(err, true, UTF_8),
+                        Io.Terminals.NONE,
+                        Map.of("XDG_CONFIG_HOME", folder.toString()))
+                .run(List.of(args));
+    }
+
+    private int save(Path file, int damagedSnapshots) throws IOException {
+        try (FakeServer leader =
+                        new FakeServer(request -> Optional.of(reply(request, damagedSnapshots)));
+                FakeServer follower = new FakeServer(_ -> Optional.of(NOT_FOUND))) {
+            String endpoints = leader.endpoint() + "," + follower.endpoint();
+            return run("snapshot", "save", file.toString(), "--endpoints", endpoints);
+        }
+    }
+
+    private Reply reply(Request request, int damagedSnapshots) {
+        if (request instanceof ServerRequest.ReadSnapshot(long _, long index, long offset)) {
+            return offset > 0 && index <= damagedSnapshots
+                    ? new Reply.Failed(ErrorCode.INTERNAL, "damaged")
+                    : new Reply.Piece(ByteString.utf8(index + ";"), offset > 0);
+        }
+        return request instanceof ServerRequest.Snapshot
+                ? new Reply.Written(snapshots.incrementAndGet())
+                : NOT_FOUND;
+    }
+
+    @Test
+    void aFailedDownloadStartsOver() throws IOException {
+        Path file = folder.resolve("backup.snap");
+        assertEquals(0, save(file, 2));
+        assertEquals("3;3;", Files.readString(file));
+    }
+
+    @Test
+    void theThirdFailureReportsTheErrorOfTheLeader() throws IOException {
+        Path file = folder.resolve("backup.snap");
+        assertEquals(1, save(file, 3));
+        assertTrue(err.toString(UTF_8).contains("error: damaged"), err.toString(UTF_8));
+        assertFalse(Files.exists(file));
+    }
+
+    @Test
+    void aDownloadToADeviceDoesNotStartOver() throws IOException {
+        assertEquals(1, save(Path.of("/dev/null"), 1));
+        assertEquals(1, snapshots.get());
+    }
+
+    @Test
+    void theHintForAnUnusableSurvivorNamesOtherSources() throws IOException {
+        String survivor = Files.createDirectory(folder.resolve("old")).toString();
+        assertEquals(1, run("snapshot", "restore", survivor, "--data-dir", folder + "/new"));
+        assertTrue(err.toString(UTF_8).contains("a backup"), err.toString(UTF_8));
+    }
+}
