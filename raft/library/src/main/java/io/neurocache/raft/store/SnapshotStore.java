@@ -201,8 +201,8 @@ public final class SnapshotStore implements Closeable {
     }
 
     /**
-     * Reads a chunk for a follower. The first call verifies the whole file, because a follower
-     * would notice damage only after it has received everything.
+     * Reads a chunk for a follower. The first call of a transfer verifies the whole file, because a
+     * follower would notice damage only after it has received everything.
      *
      * @throws StorageException of kind CORRUPT if the snapshot is damaged; a new one must be taken
      */
@@ -213,7 +213,10 @@ public final class SnapshotStore implements Closeable {
             verifyCurrent();
             source = current;
             isCurrentRead = true;
-        } else if (isWanted(previous, wanted)) {
+            // The disk may damage the file before the next transfer.
+            isCurrentVerified = wanted.maxBytes() < sizeBytes() - wanted.offset();
+        } else if (isWanted(previous, wanted) && wanted.offset() > 0) {
+            // A transfer that starts again may have failed because this file is damaged.
             source = previous;
             isPreviousRead = true;
         }
@@ -238,14 +241,25 @@ public final class SnapshotStore implements Closeable {
 
     private void verifyCurrent() throws IOException {
         if (!isCurrentVerified) {
-            if (damage == null && !DiskStreams.isIntactGzip(disk, path)) {
-                damage = StorageException.corrupt(path, 0, "the content has a wrong checksum");
+            if (damage == null) {
+                damage = findDamage();
             }
             if (damage != null) {
                 throw damage;
             }
-            isCurrentVerified = true;
         }
+    }
+
+    private @Nullable StorageException findDamage() throws IOException {
+        try {
+            // The checksum of gzip does not cover the header.
+            close(source());
+        } catch (StorageException e) {
+            return e;
+        }
+        return isIntact()
+                ? null
+                : StorageException.corrupt(path, 0, "the content has a wrong checksum");
     }
 
     /**

@@ -151,6 +151,19 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void headerThatIsDamagedAfterATransferIsNotSent() throws IOException {
+        try (SnapshotStore leader = open(disk)) {
+            write(leader, META, json(1));
+            Effect.ReadSnapshot all = new Effect.ReadSnapshot(2, 70, 0, 1 << 20);
+            assertInstanceOf(Event.SnapshotRead.class, leader.read(all));
+            disk.flip("raft-1.snap", 30, 1);
+            assertThrows(StorageException.class, () -> leader.read(all));
+            write(leader, new SnapshotMeta(90, 3, META.configuration()), json(2));
+            assertEquals(new Event.SnapshotUnreadable(2, 70), leader.read(all));
+        }
+    }
+
+    @Test
     void damagedSnapshotIsNotSentButReplaced() throws IOException {
         try (SnapshotStore leader = open(disk)) {
             write(leader, META, json(1));
@@ -246,7 +259,7 @@ class SnapshotStoreTest {
             assertArrayEquals(json(1), read(follower));
             write(leader, new SnapshotMeta(90, 3, META.configuration()), json(3));
             write(leader, new SnapshotMeta(91, 3, META.configuration()), json(3));
-            Event event = leader.read(new Effect.ReadSnapshot(2, 70, 0, 10));
+            Event event = leader.read(new Effect.ReadSnapshot(2, 70, 10, 10));
             assertEquals(new Event.SnapshotUnreadable(2, 70), event);
         }
     }
