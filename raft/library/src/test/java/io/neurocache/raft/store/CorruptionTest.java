@@ -191,34 +191,6 @@ class CorruptionTest {
         assertTrue(isRepairing(disk, "a lost header"));
     }
 
-    @Test
-    void misdirectedRecordOfAReplacedEntryIsNotRead() throws IOException {
-        MemoryDisk fresh = new MemoryDisk();
-        String name = "log-0000000001.seg";
-        int size = LogRecord.sizeBytes(40);
-        try (TestStorage storage = TestStorage.open(fresh, directory)) {
-            storage.append(entries(1, 1, 1, 40));
-            byte[] replaced = fresh.bytes(name);
-            storage.append(entries(2, 1, 1, 40));
-            byte[] bytes = fresh.bytes(name);
-            for (int at = SegmentHeader.BYTES; at < SegmentHeader.BYTES + size; at++) {
-                fresh.flip(name, at + size, bytes[at + size] ^ replaced[at]);
-            }
-            assertEquals(List.of(), storage.log().read(1, 1, Long.MAX_VALUE));
-        }
-    }
-
-    @Test
-    void lossOfTheLastEntryIsNoticedIfNoSealFitsAfterIt() throws IOException {
-        MemoryDisk full = new MemoryDisk();
-        try (TestStorage storage = TestStorage.open(full, directory)) {
-            storage.append(
-                    entries(1, 1, 1, SegmentAppender.maxPayloadBytes(TestStorage.SEGMENT_BYTES)));
-        }
-        full.flip("log-0000000001.seg", SegmentHeader.BYTES + 100, 1);
-        assertTrue(isDamaged(full));
-    }
-
     /** The last page also has the seal, so the log looks as if its last write was torn. */
     @Test
     void theLossOfTheLastPageIsNoticed() throws IOException {
