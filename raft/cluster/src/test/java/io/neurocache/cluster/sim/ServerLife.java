@@ -198,7 +198,10 @@ public final class ServerLife implements AutoCloseable {
                 .filter(id -> id <= hosts.size())
                 .filter(id -> {
                     MemberEndpoints at = members.addresses().get(id);
-                    return at == null || Network.id(at.raft()) == id;
+                    // A voter has caught up, so the others reach it whatever its address says.
+                    return at == null
+                            || Network.id(at.raft()) == id
+                            || members.voters().contains(id);
                 })
                 .toList();
     }
