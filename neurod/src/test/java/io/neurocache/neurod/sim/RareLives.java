@@ -47,7 +47,7 @@ enum RareLives {
             plan(
                     "random.chance(700) ? random.between(5, 60) : Integer.MAX_VALUE,",
                     "random.between(5, 8),"),
-            plan("random.chance(500) ? random.nextInt(8) : 50,", "0,"),
+            plan("random.chance(500) ? random.nextInt(8) : 50)", "0)"),
             plan("random.between(lease, 6 * lease),", "random.between(lease / 2, lease),"),
             faults(
                     "random.chance(500) ? 14 : random.chance(600) ? 11 : random.chance(500) ? 12 :"
