@@ -35,7 +35,7 @@ enum ServerBug {
                     "if (!isWriting || transfer == null || event.nextOffset() != writingTo) {"
                             + " return; } isWriting = false;")),
     ENTRIES_ON_DISK_BEFORE_THEIR_TERM(
-            291,
+            544,
             edit(
                     "raft/store/LogWriter.java",
                     "if (!hardState.equals(state.content().hardState())) {",
