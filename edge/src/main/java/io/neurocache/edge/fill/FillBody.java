@@ -18,11 +18,15 @@ import org.jspecify.annotations.Nullable;
  * <p>If the body outgrows the slab, the rest goes through an {@link OverflowTail}. Only then does
  * the slowest client limit the upstream.
  *
+ * <p>Readers get the last byte only when the fill has ended. A client that has the whole response
+ * therefore finds it stored, and never has all of a response that fails at its end.
+ *
  * <p>Confined to the fill's event loop, except the readers, which are confined to their client's.
  */
 final class FillBody {
     private final Slab slab;
     private final ObjectWriter writer;
+    private final long length;
     private final EventLoop loop;
     private final Runnable onReaderProgress;
     private final Set<Reader> readers = new LinkedHashSet<>();
@@ -34,12 +38,19 @@ final class FillBody {
      * Creates an empty body.
      *
      * @param writer writes it to the slab; owned by the fill
+     * @param length of the body in bytes, -1 if unknown
      * @param onReaderProgress called on the fill's event loop when a reader of an overflow advanced
      *     or left
      */
-    FillBody(Slab slab, ObjectWriter writer, EventLoop loop, Runnable onReaderProgress) {
+    FillBody(
+            Slab slab,
+            ObjectWriter writer,
+            long length,
+            EventLoop loop,
+            Runnable onReaderProgress) {
         this.slab = slab;
         this.writer = writer;
+        this.length = length;
         this.loop = loop;
         this.onReaderProgress = onReaderProgress;
     }
@@ -142,7 +153,10 @@ final class FillBody {
         @Override
         public long available() {
             OverflowTail current = tail;
-            return current == null ? writer.written() : current.end();
+            long received = current == null ? writer.written() : current.end();
+            return received > 0 && received == length && state != State.COMPLETE
+                    ? received - 1
+                    : received;
         }
 
         @Override

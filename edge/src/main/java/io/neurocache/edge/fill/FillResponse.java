@@ -58,7 +58,7 @@ final class FillResponse {
         this.meta = meta;
         this.head = StoredHead.of(meta);
         this.length = length;
-        this.body = new FillBody(shared.store().slab(), writer, loop, onReaderProgress);
+        this.body = new FillBody(shared.store().slab(), writer, length, loop, onReaderProgress);
         purgeGuard.setTags(head.tags());
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * A listener that compares a body with the digest in its head or trailers (RFC 9530 §3), and
  * reports a difference as a failure instead of the end. Confined to the event loop.
  *
+ * <p>The last byte of a body of known length is withheld until then. A client that has received
+ * {@code Content-Length} bytes would not notice the failure.
+ *
  * <p>Only a complete representation can be verified: a 200 to a GET. Other responses pass
  * unchanged, as do those without a digest, if they do not announce one in their trailers.
  */
@@ -25,6 +29,11 @@ public final class DigestVerifier implements OriginListener {
     private final BodyDigest digest = new BodyDigest();
     private boolean compared;
     private @Nullable ReprDigest announced;
+
+    /** The bytes that have yet to arrive; negative if the length is unknown. */
+    private long remainingBytes;
+
+    private byte @Nullable [] withheld;
 
     /**
      * Wraps a listener.
@@ -46,6 +55,7 @@ public final class DigestVerifier implements OriginListener {
     @Override
     public void head(ResponseHead head, long bodyLength) {
         announced = ReprDigest.of(head.fields());
+        remainingBytes = bodyLength;
         compared =
                 head.status() == 200
                         && method.equals("GET")
@@ -55,10 +65,20 @@ public final class DigestVerifier implements OriginListener {
 
     @Override
     public void data(ByteBuf data) {
-        if (compared) {
+        if (compared && data.isReadable()) {
             digest.update(data.nioBuffers());
+            remainingBytes -= data.readableBytes();
+            if (remainingBytes == 0) {
+                int last = data.writerIndex() - 1;
+                withheld = new byte[] {data.getByte(last)};
+                data.writerIndex(last);
+            }
         }
-        listener.data(data);
+        if (data.isReadable()) {
+            listener.data(data);
+        } else {
+            data.release();
+        }
     }
 
     @Override
@@ -74,6 +94,9 @@ public final class DigestVerifier implements OriginListener {
                     new OriginFailure(
                             Kind.MALFORMED, source, "the body does not match its digest"));
             return;
+        }
+        if (withheld != null) {
+            listener.data(Unpooled.wrappedBuffer(withheld));
         }
         listener.end(trailers);
     }

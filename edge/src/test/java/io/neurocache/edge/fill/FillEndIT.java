@@ -2,6 +2,7 @@ package io.neurocache.edge.fill;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Glob;
@@ -24,6 +25,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ways a fill can end. Closing each {@link EdgeRig} checks that nothing has leaked. */
 class FillEndIT {
@@ -101,6 +104,22 @@ class FillEndIT {
                 assertEquals("old", rig.get("/a").body());
             }
             assertEquals(5, origin.requests().size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max-age=60", "private"})
+    void aBodyThatDoesNotMatchItsDigestNeverArrivesComplete(String caching) throws Exception {
+        String digestOfZeros = "sha-256=:" + "A".repeat(43) + "=:";
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    with.send("HTTP/1.1 200 OK\r\nCache-Control: " + caching + "\r\n");
+                    with.send("Repr-Digest: " + digestOfZeros + "\r\n");
+                    with.send("Content-Length: 7\r\n\r\ndamaged");
+                });
+        try (FakeOrigin origin = FakeOrigin.start(script);
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            assertThrows(IOException.class, () -> rig.get("/a"));
         }
     }
 

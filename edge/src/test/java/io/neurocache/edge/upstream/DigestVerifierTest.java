@@ -36,7 +36,7 @@ class DigestVerifierTest {
 
     private void receive(String method, int status, Fields head, Fields trailers) {
         DigestVerifier verified = new DigestVerifier(method, "peer:1", received);
-        verified.head(new ResponseHead(status, head), -1);
+        verified.head(new ResponseHead(status, head), BODY.length());
         verified.data(buffer("the "));
         // A composite buffer whose first part is half read.
         ByteBuf parts = Unpooled.wrappedBuffer(buffer("xxbo"), buffer("dy"));
@@ -46,6 +46,7 @@ class DigestVerifierTest {
 
     private void assertRejected() {
         assertNull(received.trailers);
+        assertEquals("the bod", received.text(), "a client must notice that the body is short");
         assertEquals("the body does not match its digest", received.detail());
     }
 

@@ -1,0 +1,65 @@
+package io.neurocache.edge.fill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.eviction.LruPolicy;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.BodyReader.State;
+import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.WriteResult;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How much of a growing body its readers get. */
+class FillBodyTest {
+    @TempDir Path folder;
+
+    @Test
+    void theLastByteWaitsForTheEndOfTheFill() throws IOException {
+        assertEquals(4, available(5, 5, State.GROWING));
+        assertEquals(5, available(5, 5, State.COMPLETE));
+    }
+
+    @Test
+    void aFillThatFailsAtItsEndKeepsTheLastByte() throws IOException {
+        assertEquals(4, available(5, 5, State.BROKEN));
+    }
+
+    @Test
+    void allOtherBytesAreAvailableAtOnce() throws IOException {
+        assertEquals(3, available(5, 3, State.GROWING));
+        assertEquals(3, available(ObjectWriter.UNKNOWN_LENGTH, 3, State.GROWING));
+        assertEquals(0, available(0, 0, State.GROWING));
+    }
+
+    private long available(long length, int received, State state) throws IOException {
+        try (ResponseStore store =
+                ResponseStore.open(
+                        SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES),
+                        LruPolicy::new,
+                        EvictionListener.NONE,
+                        new EdgeCounters())) {
+            EventLoop loop = new EmbeddedChannel().eventLoop();
+            ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], length);
+            FillBody body = new FillBody(store.slab(), writer, length, loop, () -> {});
+            BodyReader reader = body.open(loop);
+            assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[received])));
+            if (state != State.GROWING) {
+                body.end(state);
+            }
+            long available = reader.available();
+            reader.release();
+            writer.abort();
+            return available;
+        }
+    }
+}
