@@ -1,5 +1,6 @@
 package io.neurocache.cluster.protocol;
 
+import io.netty.util.NetUtil;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.ErrorCode;
@@ -9,6 +10,8 @@ import io.neurocache.raft.wire.WireException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * names the field. Confined to the calling thread.
  */
 final class RequestFields {
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?:[\\w.-]+|\\[(?<ipv6>[\\w.:%-]+)]):(?<port>\\d{1,5})");
+
     private final Fields fields;
     private final long id;
 
@@ -257,30 +263,19 @@ final class RequestFields {
     String address(String name) throws WireException {
         String address = string(name);
         if (!isAddress(address)) {
-            throw invalid("\"" + name + "\" must be an address like 127.0.0.1:7000");
+            throw invalid("\"" + name + "\" must be an address like 127.0.0.1:7000 or [::1]:7000");
         }
         return address;
     }
 
     private static boolean isAddress(String text) {
-        int colon = text.lastIndexOf(':');
-        if (colon < 1 || text.length() > Limits.MAX_ADDRESS_CHARS || text.length() - colon > 6) {
+        Matcher address = ADDRESS.matcher(text);
+        if (text.length() > Limits.MAX_ADDRESS_CHARS || !address.matches()) {
             return false;
         }
-        for (int i = 0; i < colon; i++) {
-            if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
-                return false;
-            }
-        }
-        int port = 0;
-        for (int i = colon + 1; i < text.length(); i++) {
-            int digit = text.charAt(i) - '0';
-            if (digit < 0 || digit > 9) {
-                return false;
-            }
-            port = port * 10 + digit;
-        }
-        return port >= 1 && port <= 65_535;
+        int port = Integer.parseInt(address.group("port"));
+        String ipv6 = address.group("ipv6");
+        return port >= 1 && port <= 65_535 && (ipv6 == null || NetUtil.isValidIpV6Address(ipv6));
     }
 
     WireException invalid(String message) {

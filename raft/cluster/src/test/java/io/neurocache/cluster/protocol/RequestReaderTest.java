@@ -183,11 +183,28 @@ class RequestReaderTest {
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h:0\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h:65536\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h h:1\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"[::1:7000\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"::1:7000\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"[]:7000\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"[host]:7000\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"http://h:1\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"a:1,b:1\"}",
                 "{\"id\":7,\"op\":\"removeMember\",\"member\":4294967297}",
                 "{\"id\":7,\"op\":\"transferLeader\",\"member\":\"1\"}",
             })
     void invalidRequestIsRejectedWithItsId(String json) {
         rejected(ErrorCode.INVALID_REQUEST, 7, json);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.3:1", "n_3.example.com:65535", "[::1]:7000", "[fe80::1%e0]:1"})
+    void membersHaveNamesOrLiteralAddresses(String address) throws WireException {
+        assertEquals(
+                new MemberRequest.AddMember(7, 4, address, "", false),
+                ClusterText.request(
+                        "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\""
+                                + address
+                                + "\"}"));
     }
 
     @ParameterizedTest
