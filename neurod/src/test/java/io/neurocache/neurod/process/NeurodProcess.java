@@ -49,6 +49,7 @@ final class NeurodProcess implements AutoCloseable {
 
     private final Process process;
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> electionNanos = new ConcurrentLinkedQueue<>();
     private final Thread logReader;
     private final HttpClient client =
             HttpClient.newBuilder()
@@ -133,6 +134,9 @@ final class NeurodProcess implements AutoCloseable {
         try (BufferedReader lines = process.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 log.add(line);
+                if (line.endsWith(" became leader")) {
+                    electionNanos.add(System.nanoTime());
+                }
                 Matcher raft = RAFT.matcher(line);
                 if (raft.find()) {
                     raftPort = Integer.parseInt(raft.group(1));
@@ -194,6 +198,11 @@ final class NeurodProcess implements AutoCloseable {
     /** Returns the log so far. */
     String log() {
         return String.join("\n", log);
+    }
+
+    /** Returns when it logged that it became leader, by {@link System#nanoTime}. */
+    List<Long> electionNanos() {
+        return List.copyOf(electionNanos);
     }
 
     /** Returns warnings, errors and exceptions from the log. */

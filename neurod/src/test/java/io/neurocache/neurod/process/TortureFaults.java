@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -270,7 +271,11 @@ final class TortureFaults {
         report.append(restarts).append(" restarts, ");
         report.append(snapshots).append(" snapshots on request");
         report.append("; time until a write after a fault was acknowledged:");
-        report.append(recovery.times());
+        report.append(recovery.outages());
+        List<Long> elections =
+                cluster.allEver().stream().flatMap(node -> node.electionNanos().stream()).toList();
+        report.append('\n').append(elections.size()).append(" elections; time without a leader:");
+        report.append(recovery.timesWithoutLeader(elections));
         return report.toString();
     }
 }
