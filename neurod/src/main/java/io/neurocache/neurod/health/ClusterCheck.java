@@ -38,12 +38,21 @@ final class ClusterCheck {
     }
 
     /**
-     * Adds what is wrong.
+     * The ids of the members that do not take part.
      *
-     * @param down the ids of members that this node cannot reach
+     * @param unreachable those that this node cannot reach
+     * @param lostDisks those that it rejects because they came back without their data
      */
-    void run(List<Finding> findings, NodeStatus status, List<Integer> down, long nowNanos) {
+    record Absent(List<Integer> unreachable, List<Integer> lostDisks) {}
+
+    /** Adds what is wrong. */
+    void run(List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
         checkOnlyMember(findings, status);
+        checkSelf(findings, status);
+        checkOthers(findings, status, absent, nowNanos);
+    }
+
+    private void checkSelf(List<Finding> findings, NodeStatus status) {
         if (status.role().equals(NodeStatus.REPAIRING)) {
             findings.add(
                     new Finding(
@@ -101,22 +110,19 @@ final class ClusterCheck {
                                     + " origin.",
                             "Check the connection to n" + status.leader() + ", the leader."));
         }
+    }
+
+    private void checkOthers(
+            List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
         Set<Integer> lagging = new TreeSet<>(replicaLag.lagging(status, nowNanos));
         boolean isRejected = status.role().equals(NodeStatus.LOST_DISK);
         boolean mayRemove = status.leader() != HardState.NONE;
-        for (int id : isRejected ? List.<Integer>of() : down) {
+        for (int id : isRejected ? List.<Integer>of() : absent.unreachable()) {
             lagging.remove(id);
             findings.add(
-                    new Finding(
-                            Kind.NODE_DOWN,
-                            Severity.ERROR,
-                            "n" + id,
-                            0,
-                            "n" + id + " is down, the others carry its traffic.",
-                            mayRemove
-                                    ? "Start neurod there, or remove it: neuroctl cluster remove "
-                                            + id
-                                    : "Start neurod there."));
+                    absent.lostDisks().contains(id)
+                            ? rejected(id, mayRemove)
+                            : down(id, mayRemove));
         }
         for (int id : lagging) {
             findings.add(
@@ -128,6 +134,28 @@ final class ClusterCheck {
                             "n" + id + " is behind in the log.",
                             "See the log of that node, and whether its disk is slow."));
         }
+    }
+
+    private static Finding down(int id, boolean mayRemove) {
+        return nodeDown(
+                id,
+                " is down, the others carry its traffic.",
+                mayRemove
+                        ? "Start neurod there, or remove it: neuroctl cluster remove " + id
+                        : "Start neurod there.");
+    }
+
+    private static Finding rejected(int id, boolean mayRemove) {
+        return nodeDown(
+                id,
+                " came back without its data, so this node rejects it.",
+                mayRemove
+                        ? "Remove it, and add it again: neuroctl cluster remove " + id
+                        : "Once there is a leader, remove it and add it again.");
+    }
+
+    private static Finding nodeDown(int id, String predicate, String hint) {
+        return new Finding(Kind.NODE_DOWN, Severity.ERROR, "n" + id, 0, "n" + id + predicate, hint);
     }
 
     /** Detects a cluster that was split, for example by restoring a snapshot on each node. */

@@ -80,7 +80,8 @@ public final class HealthMonitor {
         List<Finding> findings = new ArrayList<>();
         Set<String> ended = new HashSet<>();
         traffic.run(findings, ended);
-        members.run(findings, raft.status(), events.unreachable(), nowNanos);
+        var absent = new ClusterCheck.Absent(events.unreachable(), raft.lostDisks());
+        members.run(findings, raft.status(), absent, nowNanos);
         node.run(findings);
         String error = reload.error();
         if (error.isEmpty()) {

@@ -43,4 +43,9 @@ public class FakeClusterAccess implements ClusterAccess {
     public NodeStatus status() {
         return new NodeStatus(1, "v", 1, "follower", 1, 0, 0, 0, 0, 0, 0, 0, List.of());
     }
+
+    @Override
+    public List<Integer> lostDisks() {
+        return List.of();
+    }
 }

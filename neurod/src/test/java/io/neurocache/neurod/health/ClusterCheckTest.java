@@ -23,9 +23,14 @@ class ClusterCheckTest {
 
     private static List<Finding> findings(
             NodeStatus status, boolean expectsPeers, List<Integer> down) {
+        return findings(status, expectsPeers, new ClusterCheck.Absent(down, List.of()));
+    }
+
+    private static List<Finding> findings(
+            NodeStatus status, boolean expectsPeers, ClusterCheck.Absent absent) {
         List<Finding> findings = new ArrayList<>();
         new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), expectsPeers)
-                .run(findings, status, down, 0);
+                .run(findings, status, absent, 0);
         return findings;
     }
 
@@ -71,6 +76,20 @@ class ClusterCheckTest {
         assertEquals(List.of("lost-disk"), down(NodeStatus.LOST_DISK, 0));
         assertEquals(List.of("no-leader", "node-down"), down("follower", 0));
         assertEquals(List.of("node-down"), down("follower", 1));
+    }
+
+    /** Starting it would not help: it is running. */
+    @Test
+    void aMemberThatLostItsDataIsNotCalledDown() {
+        var absent = new ClusterCheck.Absent(List.of(1, 3), List.of(3));
+        List<Finding> found = findings(leaderOf(), false, absent);
+        assertEquals(
+                List.of(
+                        "n1 is down, the others carry its traffic.",
+                        "n3 came back without its data, so this node rejects it."),
+                found.stream().map(Finding::message).toList());
+        assertEquals(
+                "Remove it, and add it again: neuroctl cluster remove 3", found.getLast().hint());
     }
 
     private static List<String> down(String role, int leader) {

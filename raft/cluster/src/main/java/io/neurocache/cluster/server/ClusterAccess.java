@@ -65,4 +65,10 @@ public interface ClusterAccess {
 
     /** Returns this server's status as of its last tick. It must be running. */
     NodeStatus status();
+
+    /**
+     * Returns the ids of the members that this server rejects because they came back without their
+     * data, as of a second ago at most. It must be running.
+     */
+    List<Integer> lostDisks();
 }

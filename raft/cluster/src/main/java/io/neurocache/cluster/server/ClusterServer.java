@@ -179,6 +179,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         return handler().status().latest();
     }
 
+    @Override
+    public List<Integer> lostDisks() {
+        return handler().status().lostDisks();
+    }
+
     /** Returns statistics of client requests. */
     public KvStatistics statistics() {
         return handler().metrics().statistics(raft.internalErrors(), raft.ignoredMessages());

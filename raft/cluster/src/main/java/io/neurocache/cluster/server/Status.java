@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /**
  * The server's status and members, for clients and metrics.
  *
- * <p>Updated on the event loop; {@link #latest} is safe from any thread.
+ * <p>Updated on the event loop; {@link #latest} and {@link #lostDisks} are safe from any thread.
  */
 final class Status {
     private final int id;
@@ -30,6 +30,7 @@ final class Status {
     private final ReplicatedState state;
     private final long startNanos;
     private volatile NodeStatus latest;
+    private volatile List<Integer> lostDisks = List.of();
 
     Status(ClusterServerConfig config, Driver driver, ReplicatedState state) {
         this.id = config.id();
@@ -46,6 +47,11 @@ final class Status {
         return latest;
     }
 
+    /** Returns the members that this server rejects because they lost their disks. */
+    List<Integer> lostDisks() {
+        return lostDisks;
+    }
+
     /** Updates the status if it changed, and at least once a second. */
     void refresh() {
         NodeStatus known = latest;
@@ -59,6 +65,7 @@ final class Status {
                         && known.applied() == node.lastApplied();
         if (!isSame) {
             latest = now();
+            lostDisks = node.configuration().all().stream().filter(driver::hasLostDisk).toList();
         }
     }
 

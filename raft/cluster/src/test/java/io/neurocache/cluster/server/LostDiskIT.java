@@ -71,6 +71,7 @@ class LostDiskIT {
             Servers.await(() -> servers.status(last).role().equals("leader"), servers::states);
             assertHasWrite(servers, last, Consistency.LINEARIZABLE);
             assertEquals(0, servers.status(wiped).leader(), servers::states);
+            awaitLostDisks(servers, List.of(wiped), absent, last);
 
             try (Client client = servers.client(last)) {
                 for (Request request :
@@ -84,6 +85,13 @@ class LostDiskIT {
             }
             servers.settle();
             assertHasWrite(servers, wiped, Consistency.STALE);
+            awaitLostDisks(servers, List.of(), absent, last, wiped);
+        }
+    }
+
+    private static void awaitLostDisks(Servers servers, List<Integer> expected, int... reporters) {
+        for (int id : reporters) {
+            Servers.await(() -> servers.running(id).lostDisks().equals(expected), servers::states);
         }
     }
 

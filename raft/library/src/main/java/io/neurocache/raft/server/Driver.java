@@ -131,6 +131,11 @@ public final class Driver {
         return node.leader() == HardState.NONE && connections.isDiskLost();
     }
 
+    /** Returns whether this server rejects another member because it came back without its data. */
+    public boolean hasLostDisk(int member) {
+        return peers.hasLostDisk(member);
+    }
+
     /** Returns whether too much output is queued, so that large replies should be rejected. */
     public boolean isOutputFull() {
         return buffers.isOutFull();

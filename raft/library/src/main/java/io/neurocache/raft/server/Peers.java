@@ -205,6 +205,11 @@ final class Peers {
         return link == null ? "" : link.rejection();
     }
 
+    /** Returns whether this server rejected a member's last hello because it lost its disk. */
+    boolean hasLostDisk(int member) {
+        return rejectionOf(member).startsWith("n" + member + LOST_DISK);
+    }
+
     private @Nullable MemberEndpoints addressOf(int id) {
         MemberEndpoints configured = configuration.addresses().get(id);
         return configured == null ? initialAddresses.get(id) : configured;
