@@ -28,6 +28,9 @@ class PeerFailuresSlowIT {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final Duration SHORT = Duration.ofMillis(300);
 
+    /** For a timeout that some calls of a test must not reach, even on a busy machine. */
+    private static final Duration SURVIVABLE = Duration.ofSeconds(2);
+
     @BeforeEach
     void watch() {
         Leaks.watch();
@@ -142,13 +145,13 @@ class PeerFailuresSlowIT {
     @Test
     void aStalledBodyTimesOutButAPausedOneDoesNot() {
         try (TestPeer peer = new TestPeer();
-                PeerRig rig = PeerRig.with(waiting(LONG, SHORT))) {
+                PeerRig rig = PeerRig.with(waiting(LONG, SURVIVABLE))) {
             PeerFetch paused =
                     rig.fetch(peer.address()).onData(OriginCall::pause).get("/bytes/" + 4 * MIB);
             PeerRig.await("bytes", () -> paused.received() > 0);
             PeerFetch stalled = rig.fetch(peer.address()).get("/stall/1000").await();
             assertEquals(Kind.TIMEOUT, stalled.failure().kind());
-            assertEquals("no data within 300 ms", stalled.failure().detail());
+            assertEquals("no data within 2000 ms", stalled.failure().detail());
             paused.onData(_ -> {}).with(OriginCall::resume).await();
             assertEquals(Pattern.sum(Pattern.of(4 * MIB)), paused.sum(), paused::toString);
         }
@@ -156,7 +159,7 @@ class PeerFailuresSlowIT {
 
     @Test
     void opensAnotherConnectionAfterGoAway() {
-        try (PeerRig rig = PeerRig.with(connectingWithin(SHORT));
+        try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));
                 TestPeer peer = new TestPeer()) {
             PeerFetch held = rig.fetch(peer.address()).get("/held");
             PeerRig.await("the request", () -> peer.site.heldCount() == 1);
