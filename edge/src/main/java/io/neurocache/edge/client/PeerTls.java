@@ -95,7 +95,10 @@ final class PeerTls {
             throws CertificateException {
         KeyFingerprint shown = KeyFingerprint.of(leaf);
         if (!accepted.contains(shown)) {
-            throw new CertificateException("its key " + shown + " is not accepted");
+            throw new CertificateException(
+                    "its key "
+                            + shown
+                            + " is not in the Raft log; expected while a node is replaced");
         }
         try {
             leaf.checkValidity(Date.from(clock.instant()));

@@ -40,7 +40,11 @@ class PeerTlsIT {
         try (PeerRig rig = PeerRig.usual()) {
             PeerFetch fetch = rig.fetch(accepting(Set.of(ANOTHER))).get("/bytes/1").await();
             assertEquals(Kind.UNTRUSTED, fetch.failure().kind());
-            assertEquals("TLS: its key " + OURS + " is not accepted", fetch.failure().detail());
+            assertEquals(
+                    "TLS: its key "
+                            + OURS
+                            + " is not in the Raft log; expected while a node is replaced",
+                    fetch.failure().detail());
             assertEquals(0, peer.site.requests.get());
         }
     }
