@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.neurocache.edge.tls.AtomicFiles;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.raft.store.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -93,6 +94,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the directory of the slab. */
     public Path slab() {
         return path.resolve("slab");
+    }
+
+    /** Returns the slab's file. */
+    public Path slabFile() {
+        return slab().resolve("slab.dat");
     }
 
     /** Returns the directory of the Raft log, snapshots and persistent state. */
@@ -270,6 +276,19 @@ public final class DataDirectory implements AutoCloseable {
                 "cannot use the data directory " + path + ": " + reason,
                 "give the user that runs neurod write permission, or choose another directory with"
                         + " --data-dir",
+                e);
+    }
+
+    /** Explains why the Raft directory cannot be opened. */
+    static StartException unusableRaftData(IOException e) {
+        boolean isForeign =
+                e instanceof StorageException storage
+                        && storage.kind() == StorageException.Kind.FOREIGN_FILE;
+        return new StartException(
+                "cannot open the Raft data: " + reason(e),
+                (isForeign ? "check --id, --data-dir and nodes.yaml; " : "")
+                        + "docs/internals/raft-storage.md explains which damage is repaired and how"
+                        + " to recover from the rest",
                 e);
     }
 

@@ -10,9 +10,11 @@ import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.PurgeCheckpoint;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.cluster.SlabOwner;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.RecoveryReport;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -40,17 +42,20 @@ final class EdgeLifecycle {
             RaftCatalog catalog,
             EdgeObservers observers)
             throws StartException {
-        SlabConfig slab = SlabConfig.of(data.slab().resolve("slab.dat"), settings.slabBytes());
+        SlabConfig slab = SlabConfig.of(data.slabFile(), settings.slabBytes());
         String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", ""); // as OpenSSL
         OriginOptions origins =
                 OriginOptions.defaults()
                         .withAuthorities(
                                 authorities.isEmpty() ? List.of() : List.of(Path.of(authorities)));
         try {
+            new SlabOwner(data.slabFile(), data.raft()).discardForeignSlab();
             Edge edge =
                     Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
             report(edge.recovery());
             return edge;
+        } catch (StorageException e) {
+            throw DataDirectory.unusableRaftData(e);
         } catch (IOException e) {
             throw new StartException(
                     "cannot open the slab: " + DataDirectory.reason(e),

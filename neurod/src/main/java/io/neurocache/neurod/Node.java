@@ -22,6 +22,7 @@ import io.neurocache.neurod.cluster.PurgeCheckpoint;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.cluster.SlabOwner;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
@@ -135,6 +136,7 @@ record Node(
                             });
             startRaft(settings, raft, events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
+            new SlabOwner(data.slabFile(), data.raft()).claim();
             CertificateManager certificateManager =
                     new CertificateManager(raft, data.tls(), Clock.systemUTC());
             open.add("certificate manager", certificateManager::close);
@@ -312,11 +314,7 @@ record Node(
         try {
             raft.start(listener, cache);
         } catch (StorageException | FileSystemException e) {
-            throw new StartException(
-                    "cannot open the Raft data: " + DataDirectory.reason(e),
-                    "docs/internals/raft-storage.md explains which damage is repaired and how to"
-                            + " recover from the rest",
-                    e);
+            throw DataDirectory.unusableRaftData(e);
         } catch (IOException e) {
             throw BindErrors.of(settings.raftListen(), Option.RAFT_LISTEN, e);
         }

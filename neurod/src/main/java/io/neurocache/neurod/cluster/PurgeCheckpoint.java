@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PurgeCheckpoint {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeCheckpoint.class);
-    private static final String FILE = "settled";
+    static final String FILE = "settled";
     private static final String CLOSED = "closed";
     private static final int MAX_BYTES = 128;
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");

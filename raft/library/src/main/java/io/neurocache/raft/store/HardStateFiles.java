@@ -63,6 +63,7 @@ final class HardStateFiles implements Closeable {
 
     private static final int FILE_BYTES = 4096;
     private static final int NODE_ID_OFFSET = 12;
+    private static final int LOG_ID_OFFSET = 16;
     private static final int CRC_OFFSET = 48;
     private static final int REPAIRING_CRC_OFFSET = 64;
     private static final int SEALED_OFFSET = 128;
@@ -177,10 +178,19 @@ final class HardStateFiles implements Closeable {
 
     /** Returns the id of the server that the files belong to. */
     static int nodeId(Disk disk, Path directory) throws IOException {
+        return readEither(disk, directory).getInt(NODE_ID_OFFSET);
+    }
+
+    /** Returns the id of the log that the files belong to. */
+    static long logId(Disk disk, Path directory) throws IOException {
+        return readEither(disk, directory).getLong(LOG_ID_OFFSET);
+    }
+
+    private static ByteBuffer readEither(Disk disk, Path directory) throws IOException {
         for (int i = 0; i < COUNT; i++) {
             ByteBuffer bytes = readValid(disk, path(directory, i));
             if (bytes != null) {
-                return bytes.getInt(NODE_ID_OFFSET);
+                return bytes;
             }
         }
         throw isAbsent(disk, directory)
@@ -204,7 +214,7 @@ final class HardStateFiles implements Closeable {
         }
         boolean isRepairing = bytes.getInt(8) == REPAIRING_VERSION;
         return new Content(
-                bytes.getLong(16),
+                bytes.getLong(LOG_ID_OFFSET),
                 bytes.getLong(24),
                 new HardState(
                         bytes.getLong(32),

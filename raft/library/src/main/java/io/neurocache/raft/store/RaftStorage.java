@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ public final class RaftStorage implements AutoCloseable {
         this.view = opened.view();
         this.snapshots = opened.files().snapshots();
         this.hardState = opened.files().state().content().hardState();
-        this.directoryId = Math.max(1, opened.files().state().content().logId() & Long.MAX_VALUE);
+        this.directoryId = directoryId(opened.files().state().content().logId());
         this.recovery = opened.report();
         this.maxPayloadBytes = SegmentAppender.maxPayloadBytes(config.segmentBytes());
         this.lastQueuedIndex = view.lastIndex();
@@ -132,6 +133,23 @@ public final class RaftStorage implements AutoCloseable {
      */
     public static int nodeId(Path directory) throws IOException {
         return HardStateFiles.nodeId(RealDisk.INSTANCE, directory.toAbsolutePath());
+    }
+
+    /**
+     * Returns the {@linkplain #directoryId() id} of a directory without opening it; empty if no
+     * server has used it.
+     *
+     * @throws StorageException if its state is damaged
+     */
+    public static OptionalLong directoryId(Path directory) throws IOException {
+        Path absolute = directory.toAbsolutePath();
+        return HardStateFiles.isAbsent(RealDisk.INSTANCE, absolute)
+                ? OptionalLong.empty()
+                : OptionalLong.of(directoryId(HardStateFiles.logId(RealDisk.INSTANCE, absolute)));
+    }
+
+    private static long directoryId(long logId) {
+        return Math.max(1, logId & Long.MAX_VALUE);
     }
 
     /** Returns the hard state found at open. */
