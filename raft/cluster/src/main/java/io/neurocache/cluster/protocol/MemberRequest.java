@@ -53,7 +53,7 @@ public sealed interface MemberRequest extends Request {
             return new AddMember(
                     fields.id(),
                     fields.member(),
-                    fields.address("raft"),
+                    fields.raftAddress(),
                     fields.edge(),
                     fields.bool("learner"));
         }

@@ -1,6 +1,5 @@
 package io.neurocache.cluster.protocol;
 
-import io.netty.util.NetUtil;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.ErrorCode;
@@ -10,8 +9,6 @@ import io.neurocache.raft.wire.WireException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * names the field. Confined to the calling thread.
  */
 final class RequestFields {
-    private static final Pattern ADDRESS =
-            Pattern.compile("(?:[\\w.-]+|\\[(?<ipv6>[\\w.:%-]+)]):(?<port>\\d{1,5})");
+    private static final String HOST_NAME = "[\\w.-]+";
+    private static final String IPV6 = "\\[\\p{XDigit}*:[\\p{XDigit}:.]+(?:%[\\w.-]+)?]";
+    private static final String ADDRESS = "(?:" + HOST_NAME + "|" + IPV6 + "):\\d{1,5}";
 
     private final Fields fields;
     private final long id;
@@ -260,7 +258,7 @@ final class RequestFields {
         return fields.has("edge") ? address("edge") : "";
     }
 
-    String address(String name) throws WireException {
+    private String address(String name) throws WireException {
         String address = string(name);
         if (!isAddress(address)) {
             throw invalid("\"" + name + "\" must be an address like 127.0.0.1:7000 or [::1]:7000");
@@ -268,14 +266,21 @@ final class RequestFields {
         return address;
     }
 
+    /** Returns an address that other servers connect to. */
+    String raftAddress() throws WireException {
+        String address = address("raft");
+        if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
+            throw invalid("\"raft\" must be an address that other nodes can reach, not " + address);
+        }
+        return address;
+    }
+
     private static boolean isAddress(String text) {
-        Matcher address = ADDRESS.matcher(text);
-        if (text.length() > Limits.MAX_ADDRESS_CHARS || !address.matches()) {
+        if (text.length() > Limits.MAX_ADDRESS_CHARS || !text.matches(ADDRESS)) {
             return false;
         }
-        int port = Integer.parseInt(address.group("port"));
-        String ipv6 = address.group("ipv6");
-        return port >= 1 && port <= 65_535 && (ipv6 == null || NetUtil.isValidIpV6Address(ipv6));
+        int port = Integer.parseInt(text.substring(text.lastIndexOf(':') + 1));
+        return port >= 1 && port <= 65_535;
     }
 
     WireException invalid(String message) {

@@ -122,7 +122,7 @@ public final class RandomRequests {
             case "member" -> any(() -> "2147483647", () -> "" + (1 + random.nextInt(200)));
             // No two members may have the same address, so most get one of their own.
             case "raft", "edge" ->
-                    any(() -> "\"127.0.0.1:" + ++lastPort + "\"", () -> "\"[::]:65535\"");
+                    any(() -> "\"127.0.0.1:" + ++lastPort + "\"", () -> "\"[::1]:6553\"");
             case "applied", "index", "offset" -> number(0);
             default -> throw new IllegalArgumentException("no such field: " + field);
         };
