@@ -1,6 +1,7 @@
 package io.neurocache.neuroctl;
 
 import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.HardState;
 import java.io.IOException;
@@ -148,10 +149,30 @@ final class ClusterCommands {
         if (arguments.has("--learner")) {
             io.client().addLearner(id, raft, edge);
         } else {
-            io.client().addVoter(id, raft, edge);
+            addVoter(id, raft, edge, io);
         }
         io.info("added n" + id);
         return ExitCode.OK;
+    }
+
+    private static void addVoter(int id, String raft, String edge, Io io) throws IOException {
+        try {
+            io.client().addVoter(id, raft, edge);
+        } catch (RaftClientException e) {
+            if (e.reason() != RaftClientException.Reason.TIMEOUT) {
+                throw e;
+            }
+            CommandException failure =
+                    new CommandException(
+                            ExitCode.TRY_LATER,
+                            "n%d was not confirmed as a voter: %s".formatted(id, e.getMessage()),
+                            "see neuroctl cluster members; if it is a learner, run neuroctl cluster"
+                                    + " promote "
+                                    + id
+                                    + " once it has caught up");
+            failure.initCause(e);
+            throw failure;
+        }
     }
 
     private static int drain(Arguments arguments, Io io) throws IOException {
@@ -176,7 +197,7 @@ final class ClusterCommands {
         int id = arguments.member();
         io.confirm("member n" + id + " would be removed from the cluster");
         io.client().removeMember(id);
-        io.info("removed n" + id + "; stop neurod there");
+        io.info("removed n" + id + "; stop neurod there, unless you add it again");
         return ExitCode.OK;
     }
 

@@ -43,7 +43,9 @@ final class CurrentProblems {
         return switch (kind(problem)) {
             case "lost-disk" -> reporter.hasRole(NodeStatus.LOST_DISK);
             case "repairing" -> reporter.hasRole(NodeStatus.REPAIRING);
-            case "only-member" -> health.nodes().size() == 1;
+            case "only-member" ->
+                    health.nodes().stream()
+                            .allMatch(node -> node.equals(reporter) || health.isOutside(node));
             case "no-leader" ->
                     health.leader().isEmpty()
                             && !reporter.hasRole(NodeStatus.LOST_DISK)
@@ -55,6 +57,11 @@ final class CurrentProblems {
                             && subject(problem, health)
                                     .filter(node -> !node.lacksData())
                                     .isPresent();
+            case "node-rejected" ->
+                    subject(problem, health)
+                            .filter(node -> !node.lacksData())
+                            .filter(node -> !health.areMembersHealthy())
+                            .isPresent();
             case "replica-lagging" ->
                     subject(problem, health).filter(health::isLagging).isPresent();
             default -> true;

@@ -237,13 +237,14 @@ record Health(List<Node> nodes, List<String> behind) {
 
     /** Returns whether a majority of the voters responds and is not rejected. */
     private boolean hasQuorum() {
-        long voters = nodes.stream().filter(Node::votes).count();
+        List<Node> voters =
+                nodes.stream().filter(node -> node.votes() && !isOutside(node)).toList();
         long reachable =
-                nodes.stream()
-                        .filter(node -> node.votes() && node.status().isPresent())
+                voters.stream()
+                        .filter(node -> node.status().isPresent())
                         .filter(node -> !node.hasRole(NodeStatus.LOST_DISK))
                         .count();
-        return reachable > voters / 2;
+        return reachable > voters.size() / 2;
     }
 
     /** Returns whether all members work and visitors get what they should. */
@@ -252,7 +253,10 @@ record Health(List<Node> nodes, List<String> behind) {
     }
 
     boolean areMembersHealthy() {
-        return reachable() == nodes.size() && leader().isPresent() && behind.isEmpty();
+        return reachable() == nodes.size()
+                && leader().isPresent()
+                && behind.isEmpty()
+                && nodes.stream().noneMatch(this::isOutside);
     }
 
     /** Returns what the nodes report as wrong, unless their statuses contradict it. */
@@ -281,22 +285,46 @@ record Health(List<Node> nodes, List<String> behind) {
                             leader.node(),
                             leader.term());
         }
+        String otherLeaders = names(node -> isOutside(node) && node.hasRole("leader"));
+        if (!otherLeaders.isEmpty()) {
+            return "Split: n%d and %s lead different clusters; stop the nodes of the old one"
+                    .formatted(leader.node(), otherLeaders);
+        }
         return "Degraded: "
                 + describe(node -> node.status().isEmpty(), "unreachable")
                 + describe(node -> node.hasRole(NodeStatus.LOST_DISK), "rejected after losing data")
                 + describe(node -> node.hasRole(NodeStatus.REPAIRING), "repairing")
+                + describe(this::isOutside, "not in the cluster of n" + leader.node())
                 + describe(this::isLagging, "lagging behind the leader")
                 + (hasQuorum() ? "quorum intact" : "no quorum reachable from here");
     }
 
     /** Returns whether a member is behind although it has its data. */
     boolean isLagging(Node node) {
-        return behind.contains(node.name()) && !node.lacksData();
+        return behind.contains(node.name()) && !node.lacksData() && !isOutside(node);
+    }
+
+    /**
+     * Returns whether a node responds, but is not a member of the leader's cluster. It was removed,
+     * has yet to be added, or has the data of another cluster.
+     */
+    boolean isOutside(Node node) {
+        if (node.status().isEmpty() || node.lacksData() || leader().isEmpty()) {
+            return false;
+        }
+        NodeStatus status = node.status().get();
+        NodeStatus leader = leader().get();
+        return status.node() != leader.node()
+                && status.leader() != leader.node()
+                && leader.peers().stream().noneMatch(peer -> peer.id() == status.node());
     }
 
     private String describe(Predicate<Node> filter, String state) {
-        String names =
-                nodes.stream().filter(filter).map(Node::name).collect(Collectors.joining(", "));
+        String names = names(filter);
         return names.isEmpty() ? "" : names + " " + state + ", ";
+    }
+
+    private String names(Predicate<Node> filter) {
+        return nodes.stream().filter(filter).map(Node::name).collect(Collectors.joining(", "));
     }
 }

@@ -158,7 +158,7 @@ final class SnapshotCommands {
         Path data = Files.isDirectory(source.resolve(RAFT)) ? source.resolve(RAFT) : source;
         try {
             Restored restored = ClusterRecovery.restore(data, directory.resolve(RAFT), id);
-            io.info("restored " + restored.keys() + " keys to " + directory);
+            io.info("restored " + restored.keys() + " keys to " + directory + ", for --id " + id);
             io.info(
                     "This copy ends at term %d, index %d. The new cluster lacks what was written later."
                                     .formatted(restored.term(), restored.index())

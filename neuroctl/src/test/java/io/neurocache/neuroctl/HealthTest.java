@@ -167,6 +167,39 @@ class HealthTest {
         assertEquals(List.of("n1: only-member"), messages(new Health(List.of(leader))));
     }
 
+    /** Creates the leader of a restored cluster, which has a higher term and no other members. */
+    private static Health.Node restored(int id) {
+        NodeStatus status =
+                new NodeStatus(id, "1", 5, "leader", 99, id, 4, 4, 4, 0, 2, 1, List.of());
+        EdgeMetrics edge = reporting(id, "leader", id, "only-member").edge();
+        return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");
+    }
+
+    @Test
+    void anOldClusterBesideARestoredOneIsASplit() {
+        Health.Node oldLeader = reporting(1, "leader", 1, "node-rejected:n2");
+        Health health = new Health(List.of(oldLeader, restored(2), up(3, "follower")));
+        assertFalse(health.areMembersHealthy());
+        assertEquals(
+                "Split: n2 and n1 lead different clusters; stop the nodes of the old one",
+                health.summary());
+        assertEquals(List.of("node-rejected:n2", "n2: only-member"), messages(health));
+    }
+
+    @Test
+    void aNodeThatIsNoMemberDoesNotLag() {
+        Health health =
+                new Health(List.of(restored(1), reporting(2, "follower", 0)), List.of("n2"));
+        assertEquals("Degraded: n2 not in the cluster of n1, quorum intact", health.summary());
+        assertEquals(List.of("n1: only-member"), messages(health));
+    }
+
+    @Test
+    void aRejectionIsOverWhenAllMembersWork() {
+        Health.Node leader = reporting(1, "leader", 1, "node-rejected:n2");
+        assertEquals(List.of(), messages(new Health(List.of(leader, up(2, "follower")))));
+    }
+
     @Test
     void aRunningNodeThatAPeerCouldNotReachIsAWarning() {
         Health health =

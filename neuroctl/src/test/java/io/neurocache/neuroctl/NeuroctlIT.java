@@ -212,6 +212,13 @@ class NeuroctlIT {
     }
 
     @Test
+    void aVoterThatIsSlowToCatchUpCanBePromotedLater() throws IOException {
+        Reply late = new Reply.Failed(ErrorCode.TIMEOUT, "still catching up");
+        assertEquals(4, against(r -> late, "cluster", "add", "3", "localhost:7003"));
+        assertTrue(err.toString(UTF_8).contains("neuroctl cluster promote 3"), err.toString(UTF_8));
+    }
+
+    @Test
     void helpNeedsNoServer() {
         assertEquals(0, run(out, "help"));
         assertEquals(0, run(out, "get", "--help"));

@@ -6,6 +6,7 @@ import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.raft.HardState;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -41,9 +42,9 @@ final class ClusterCheck {
      * The ids of the members that do not take part.
      *
      * @param unreachable those that this node cannot reach
-     * @param lostDisks those that it rejects because they came back without their data
+     * @param rejections why it has rejected some, or was rejected by them
      */
-    record Absent(List<Integer> unreachable, List<Integer> lostDisks) {}
+    record Absent(List<Integer> unreachable, Map<Integer, String> rejections) {}
 
     /** Adds what is wrong. */
     void run(List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
@@ -74,8 +75,8 @@ final class ClusterCheck {
                             "",
                             0,
                             "This node lost its data, so the others reject it.",
-                            "Remove it, and add it again: neuroctl cluster remove "
-                                    + status.node()
+                            "Run neuroctl cluster remove %1$d, then neuroctl cluster add %1$d HOST:PORT"
+                                            .formatted(status.node())
                                     + ". If a majority lost its data, start a new cluster: neuroctl"
                                     + " snapshot restore --help"));
         } else if (status.leader() == HardState.NONE && status.last() == 0) {
@@ -98,7 +99,8 @@ final class ClusterCheck {
                             0,
                             "No leader yet. Pages are served; purges wait.",
                             "Start enough nodes for a majority. If their data is lost, start a new"
-                                    + " cluster: neuroctl snapshot restore --help"));
+                                    + " cluster: neuroctl snapshot restore --help. If this node was"
+                                    + " removed, stop it."));
         } else if (cluster.lostForNanos() > 0) {
             findings.add(
                     new Finding(
@@ -119,10 +121,8 @@ final class ClusterCheck {
         boolean mayRemove = status.leader() != HardState.NONE;
         for (int id : isRejected ? List.<Integer>of() : absent.unreachable()) {
             lagging.remove(id);
-            findings.add(
-                    absent.lostDisks().contains(id)
-                            ? rejected(id, mayRemove)
-                            : down(id, mayRemove));
+            String rejection = absent.rejections().get(id);
+            findings.add(rejection == null ? down(id, mayRemove) : rejected(id, rejection));
         }
         for (int id : lagging) {
             findings.add(
@@ -137,25 +137,25 @@ final class ClusterCheck {
     }
 
     private static Finding down(int id, boolean mayRemove) {
-        return nodeDown(
-                id,
-                " is down, the others carry its traffic.",
+        return new Finding(
+                Kind.NODE_DOWN,
+                Severity.ERROR,
+                "n" + id,
+                0,
+                "n" + id + " is down, the others carry its traffic.",
                 mayRemove
                         ? "Start neurod there, or remove it: neuroctl cluster remove " + id
                         : "Start neurod there.");
     }
 
-    private static Finding rejected(int id, boolean mayRemove) {
-        return nodeDown(
-                id,
-                " came back without its data, so this node rejects it.",
-                mayRemove
-                        ? "Remove it, and add it again: neuroctl cluster remove " + id
-                        : "Once there is a leader, remove it and add it again.");
-    }
-
-    private static Finding nodeDown(int id, String predicate, String hint) {
-        return new Finding(Kind.NODE_DOWN, Severity.ERROR, "n" + id, 0, "n" + id + predicate, hint);
+    private static Finding rejected(int id, String reason) {
+        return new Finding(
+                Kind.NODE_REJECTED,
+                Severity.ERROR,
+                "n" + id,
+                0,
+                "n" + id + " cannot take part: " + reason + ".",
+                "A restart does not help. See neuroctl status, and the log of that node.");
     }
 
     /** Detects a cluster that was split, for example by restoring a snapshot on each node. */

@@ -17,6 +17,7 @@ record Finding(
         ORIGIN_FAILING(1),
         NO_LEADER(3),
         NODE_DOWN(2),
+        NODE_REJECTED(2),
         REPLICA_LAGGING(1),
         LEASE_LOST(5),
         LOST_DISK(1),

@@ -80,7 +80,7 @@ public final class HealthMonitor {
         List<Finding> findings = new ArrayList<>();
         Set<String> ended = new HashSet<>();
         traffic.run(findings, ended);
-        var absent = new ClusterCheck.Absent(events.unreachable(), raft.lostDisks());
+        var absent = new ClusterCheck.Absent(events.unreachable(), raft.rejections());
         members.run(findings, raft.status(), absent, nowNanos);
         node.run(findings);
         String error = reload.error();

@@ -9,6 +9,7 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -45,7 +46,7 @@ public class FakeClusterAccess implements ClusterAccess {
     }
 
     @Override
-    public List<Integer> lostDisks() {
-        return List.of();
+    public Map<Integer, String> rejections() {
+        return Map.of();
     }
 }

@@ -8,6 +8,7 @@ import io.neurocache.edge.testing.StandaloneCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClusterCheckTest {
@@ -23,7 +24,7 @@ class ClusterCheckTest {
 
     private static List<Finding> findings(
             NodeStatus status, boolean expectsPeers, List<Integer> down) {
-        return findings(status, expectsPeers, new ClusterCheck.Absent(down, List.of()));
+        return findings(status, expectsPeers, new ClusterCheck.Absent(down, Map.of()));
     }
 
     private static List<Finding> findings(
@@ -80,16 +81,13 @@ class ClusterCheckTest {
 
     /** Starting it would not help: it is running. */
     @Test
-    void aMemberThatLostItsDataIsNotCalledDown() {
-        var absent = new ClusterCheck.Absent(List.of(1, 3), List.of(3));
+    void aRejectedMemberIsNotCalledDown() {
+        var absent = new ClusterCheck.Absent(List.of(1, 3), Map.of(3, "it lost its data"));
         List<Finding> found = findings(leaderOf(), false, absent);
         assertEquals(
-                List.of(
-                        "n1 is down, the others carry its traffic.",
-                        "n3 came back without its data, so this node rejects it."),
-                found.stream().map(Finding::message).toList());
-        assertEquals(
-                "Remove it, and add it again: neuroctl cluster remove 3", found.getLast().hint());
+                List.of("node-down:n1", "node-rejected:n3"),
+                found.stream().map(Finding::id).toList());
+        assertEquals("n3 cannot take part: it lost its data.", found.getLast().message());
     }
 
     private static List<String> down(String role, int leader) {

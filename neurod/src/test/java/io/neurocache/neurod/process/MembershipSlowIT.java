@@ -59,12 +59,14 @@ class MembershipSlowIT {
             assertEquals(201, cluster.node(0).put("/cache/old", BODY).statusCode());
             NeurodProcess fourth = cluster.join();
             assertEquals(503, fourth.get("/health").statusCode());
-            client.addLearner(
-                    4, cluster.endpoints().get(3).toString(), "127.0.0.1:" + fourth.port());
+            client.addLearner(4, cluster.endpoints().get(3).toString(), "");
             fourth.await(() -> NeurodCluster.isHealthy(fourth), "n4 is a member");
             awaitFromPeer(cluster, fourth, "/cache/old");
             awaitPut(cluster, fourth, "/cache/mine");
             awaitFromPeer(cluster, cluster.node(1), "/cache/mine");
+            cluster.await(
+                    () -> edgeOf(client, 3).equals("127.0.0.1:" + fourth.port()),
+                    () -> "the members have the address that the edge of n4 has announced");
             purge(client, "old");
             awaitGone(fourth, "/cache/old");
             client.promoteMember(4);
@@ -117,6 +119,14 @@ class MembershipSlowIT {
             client.undrain(2);
             again.await(() -> NeurodCluster.isHealthy(again), "n2 was restored");
             awaitFromPeer(cluster, cluster.node(0), "/cache/b");
+        }
+    }
+
+    private static String edgeOf(RaftClient client, int index) {
+        try {
+            return client.members().get(index).edge();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

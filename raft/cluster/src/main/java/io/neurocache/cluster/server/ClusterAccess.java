@@ -7,6 +7,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -67,8 +68,8 @@ public interface ClusterAccess {
     NodeStatus status();
 
     /**
-     * Returns the ids of the members that this server rejects because they came back without their
-     * data, as of a second ago at most. It must be running.
+     * Returns the members that this server has rejected or was rejected by, with the reason, such
+     * as a lost disk or the data of another cluster. At most a second old; it must be running.
      */
-    List<Integer> lostDisks();
+    Map<Integer, String> rejections();
 }

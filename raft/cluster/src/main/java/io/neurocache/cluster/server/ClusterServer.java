@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -180,8 +181,8 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     }
 
     @Override
-    public List<Integer> lostDisks() {
-        return handler().status().lostDisks();
+    public Map<Integer, String> rejections() {
+        return handler().status().rejections();
     }
 
     /** Returns statistics of client requests. */

@@ -13,6 +13,7 @@ import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.server.Driver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * The server's status and members, for clients and metrics.
  *
- * <p>Updated on the event loop; {@link #latest} and {@link #lostDisks} are safe from any thread.
+ * <p>Updated on the event loop; {@link #latest} and {@link #rejections} are safe from any thread.
  */
 final class Status {
     private final int id;
@@ -30,7 +31,7 @@ final class Status {
     private final ReplicatedState state;
     private final long startNanos;
     private volatile NodeStatus latest;
-    private volatile List<Integer> lostDisks = List.of();
+    private volatile Map<Integer, String> rejections = Map.of();
 
     Status(ClusterServerConfig config, Driver driver, ReplicatedState state) {
         this.id = config.id();
@@ -47,9 +48,9 @@ final class Status {
         return latest;
     }
 
-    /** Returns the members that this server rejects because they lost their disks. */
-    List<Integer> lostDisks() {
-        return lostDisks;
+    /** See {@link ClusterAccess#rejections}. */
+    Map<Integer, String> rejections() {
+        return rejections;
     }
 
     /** Updates the status if it changed, and at least once a second. */
@@ -65,7 +66,12 @@ final class Status {
                         && known.applied() == node.lastApplied();
         if (!isSame) {
             latest = now();
-            lostDisks = node.configuration().all().stream().filter(driver::hasLostDisk).toList();
+            rejections =
+                    node.configuration().all().stream()
+                            .filter(member -> !driver.rejectionOf(member).isEmpty())
+                            .collect(
+                                    Collectors.toUnmodifiableMap(
+                                            member -> member, driver::rejectionOf));
         }
     }
 
@@ -130,11 +136,23 @@ final class Status {
         for (int member : node.configuration().all()) {
             MemberEndpoints known = addresses.get(member);
             String raft = known == null ? "" : known.raft();
-            String edge = known == null ? "" : known.service();
+            String edge =
+                    known == null || known.service().isEmpty()
+                            ? announcedEdge(member)
+                            : known.service();
             members.add(
                     new Reply.Member(member, raft, edge, kind(member), drained.contains(member)));
         }
         return members;
+    }
+
+    /** Returns the address that a member's edge has announced; empty if it has not. */
+    private String announcedEdge(int member) {
+        return state.kv().edges().stream()
+                .filter(edge -> edge.member() == member)
+                .map(edge -> edge.identity().address())
+                .findFirst()
+                .orElse("");
     }
 
     private Reply.MemberKind kind(int member) {

@@ -2,6 +2,7 @@ package io.neurocache.cluster.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.MemberRequest;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,9 +73,12 @@ class LostDiskIT {
             Servers.await(() -> servers.status(last).role().equals("leader"), servers::states);
             assertHasWrite(servers, last, Consistency.LINEARIZABLE);
             assertEquals(0, servers.status(wiped).leader(), servers::states);
-            awaitLostDisks(servers, List.of(wiped), absent, last);
+            awaitRejected(servers, Set.of(wiped), absent, last);
 
             try (Client client = servers.client(last)) {
+                Reply transfer = client.call(new MemberRequest.TransferLeader(3, wiped));
+                String error = assertInstanceOf(Reply.Failed.class, transfer).message();
+                assertTrue(error.contains("lost its data"), error);
                 for (Request request :
                         List.of(
                                 new MemberRequest.RemoveMember(1, wiped),
@@ -85,13 +90,15 @@ class LostDiskIT {
             }
             servers.settle();
             assertHasWrite(servers, wiped, Consistency.STALE);
-            awaitLostDisks(servers, List.of(), absent, last, wiped);
+            awaitRejected(servers, Set.of(), absent, last, wiped);
         }
     }
 
-    private static void awaitLostDisks(Servers servers, List<Integer> expected, int... reporters) {
+    private static void awaitRejected(Servers servers, Set<Integer> expected, int... reporters) {
         for (int id : reporters) {
-            Servers.await(() -> servers.running(id).lostDisks().equals(expected), servers::states);
+            Servers.await(
+                    () -> servers.running(id).rejections().keySet().equals(expected),
+                    servers::states);
         }
     }
 

@@ -131,9 +131,12 @@ public final class Driver {
         return node.leader() == HardState.NONE && connections.isDiskLost();
     }
 
-    /** Returns whether this server rejects another member because it came back without its data. */
-    public boolean hasLostDisk(int member) {
-        return peers.hasLostDisk(member);
+    /**
+     * Returns why this server has rejected a member or was rejected by it, for example after the
+     * loss of a disk. Empty if neither has happened since their last successful connection.
+     */
+    public String rejectionOf(int member) {
+        return peers.rejectionOf(member);
     }
 
     /** Returns whether too much output is queued, so that large replies should be rejected. */

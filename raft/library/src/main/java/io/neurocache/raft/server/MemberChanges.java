@@ -195,6 +195,8 @@ public final class MemberChanges {
         } else if (member == node.id() && node.leader() == node.id()) {
             // A retry by a server that forwards an operator's request, after the transfer.
             request.confirmed(0);
+        } else if (!rejections.apply(member).isEmpty()) {
+            reject(request, "n" + member + " cannot lead: " + rejections.apply(member));
         } else {
             long id = nextId.getAsLong();
             transfer = new Transfer(request, id, member);

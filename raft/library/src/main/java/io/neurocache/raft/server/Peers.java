@@ -108,7 +108,8 @@ final class Peers {
     private void connect(int id) {
         MemberEndpoints memberEndpoints = addressOf(id);
         if (memberEndpoints == null) {
-            log.warn("n{} does not know the address of n{}", config.id(), id);
+            // Normal while a new member receives the entries before the one that adds it.
+            log.debug("n{} does not know the address of n{}", config.id(), id);
             return;
         }
         int colon = memberEndpoints.raft().lastIndexOf(':');
@@ -203,11 +204,6 @@ final class Peers {
     String rejectionOf(int member) {
         PeerLink link = links.get(member);
         return link == null ? "" : link.rejection();
-    }
-
-    /** Returns whether this server rejected a member's last hello because it lost its disk. */
-    boolean hasLostDisk(int member) {
-        return rejectionOf(member).startsWith("n" + member + LOST_DISK);
     }
 
     private @Nullable MemberEndpoints addressOf(int id) {
