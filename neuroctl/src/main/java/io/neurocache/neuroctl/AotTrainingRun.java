@@ -87,7 +87,8 @@ final class AotTrainingRun {
             case KvRequest.Put _, KvRequest.Cas _ -> new Reply.Written(1);
             case ServerRequest.Status _ ->
                     new Reply.Status(
-                            new NodeStatus(1, "1", 1, "leader", 1, 1, 1, 1, 1, 0, 1, 1, List.of()));
+                            new NodeStatus(
+                                    1, "1", 1, "leader", 1, 1, 1, 1, 1, 0, 1, 1, 0, List.of()));
             case ServerRequest.Members _ -> new Reply.Members(List.of());
             default -> new Reply.Done();
         };

@@ -40,6 +40,10 @@ final class CurrentProblems {
     }
 
     private static boolean isCurrent(Problem problem, Node reporter, Health health) {
+        if (health.isSplit()) {
+            // The summary names the cause. Each side would blame the other.
+            return !OWN.contains(problem.id()) && subject(problem, health).isEmpty();
+        }
         return switch (kind(problem)) {
             case "lost-disk" -> reporter.hasRole(NodeStatus.LOST_DISK);
             case "repairing" -> reporter.hasRole(NodeStatus.REPAIRING);
@@ -54,6 +58,7 @@ final class CurrentProblems {
                                     .isEmpty();
             case "node-down" ->
                     !reporter.hasRole(NodeStatus.LOST_DISK)
+                            && !health.isOutside(reporter)
                             && subject(problem, health)
                                     .filter(node -> !node.lacksData())
                                     .isPresent();

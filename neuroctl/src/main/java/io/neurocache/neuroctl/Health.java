@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -75,6 +78,11 @@ record Health(List<Node> nodes, List<String> behind) {
                             || status.get().applied() < leader.commit());
         }
 
+        /** Returns the ID of the cluster whose data it has; 0 if that is unknown. */
+        long clusterId() {
+            return status.map(NodeStatus::clusterId).orElse(0L);
+        }
+
         boolean hasRole(String role) {
             return status.isPresent() && status.get().role().equals(role);
         }
@@ -120,30 +128,51 @@ record Health(List<Node> nodes, List<String> behind) {
 
     /**
      * Queries all members concurrently, or the configured endpoints if the list of members is not
-     * available.
+     * available. An endpoint that is not a member is included if it has another cluster's data.
      */
     static Health query(Io io) throws IOException {
-        List<Reply.Member> members;
+        List<Reply.Member> members = members(io);
+        Set<String> addresses =
+                members.stream().map(Reply.Member::raft).collect(Collectors.toSet());
+        List<Future<Node>> ofMembers = new ArrayList<>();
+        List<Future<Node>> ofOthers = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Reply.Member member : members) {
+                ofMembers.add(threads.submit(() -> query(member, io)));
+            }
+            for (Endpoint endpoint : io.config().endpoints()) {
+                if (!addresses.contains(endpoint.toString())) {
+                    ofOthers.add(threads.submit(() -> query(endpoint, io)));
+                }
+            }
+        }
+        List<Node> nodes = results(ofMembers);
+        Set<Long> clusters = nodes.stream().map(Node::clusterId).collect(Collectors.toSet());
+        for (Node other : results(ofOthers)) {
+            boolean isForeign = other.clusterId() != 0 && !clusters.contains(other.clusterId());
+            if (members.isEmpty() || isForeign) {
+                nodes.add(other);
+            }
+        }
+        Health health = new Health(nodes);
+        Optional<NodeStatus> leader = health.leader();
+        return leader.isEmpty() ? health : new Health(nodes, behind(nodes, leader.get(), io));
+    }
+
+    /** Returns the members; none if no endpoint responds or knows all their addresses. */
+    private static List<Reply.Member> members(Io io) throws IOException {
         try {
-            members = io.client().members();
+            List<Reply.Member> members = io.client().members();
+            return members.stream().anyMatch(each -> each.raft().isEmpty()) ? List.of() : members;
         } catch (RaftClientException e) {
             if (e.reason() != RaftClientException.Reason.UNREACHABLE) {
                 throw e;
             }
-            members = List.of();
+            return List.of();
         }
-        List<Future<Node>> queries = new ArrayList<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Reply.Member member : members) {
-                queries.add(threads.submit(() -> query(member, io)));
-            }
-            if (members.isEmpty()) {
-                for (Endpoint endpoint : io.config().endpoints()) {
-                    queries.add(
-                            threads.submit(() -> query("-", endpoint.toString(), true, "", io)));
-                }
-            }
-        }
+    }
+
+    private static List<Node> results(List<Future<Node>> queries) throws IOException {
         List<Node> nodes = new ArrayList<>();
         for (Future<Node> one : queries) {
             try {
@@ -155,9 +184,7 @@ record Health(List<Node> nodes, List<String> behind) {
                 throw new ClosedByInterruptException();
             }
         }
-        Health health = new Health(nodes);
-        Optional<NodeStatus> leader = health.leader();
-        return leader.isEmpty() ? health : new Health(nodes, behind(nodes, leader.get(), io));
+        return nodes;
     }
 
     /** Polls the members that lag until they catch up or the time is over; returns the rest. */
@@ -182,6 +209,12 @@ record Health(List<Node> nodes, List<String> behind) {
             behind = still;
         }
         return behind.stream().map(Node::name).toList();
+    }
+
+    private static Node query(Endpoint endpoint, Io io) throws IOException {
+        Node node = query("-", endpoint.toString(), true, "", io);
+        String name = node.status().map(status -> Node.name(status)).orElse(node.name());
+        return new Node(name, node.address(), true, node.status(), node.edge(), node.error());
     }
 
     private static Node query(Reply.Member member, Io io) throws IOException {
@@ -256,6 +289,7 @@ record Health(List<Node> nodes, List<String> behind) {
         return reachable() == nodes.size()
                 && leader().isPresent()
                 && behind.isEmpty()
+                && !isSplit()
                 && nodes.stream().noneMatch(this::isOutside);
     }
 
@@ -268,6 +302,11 @@ record Health(List<Node> nodes, List<String> behind) {
         Optional<NodeStatus> current = leader();
         if (reachable() == 0) {
             return "No node responds";
+        }
+        if (isSplit()) {
+            return "Split: different clusters on "
+                    + String.join(" and ", clusters())
+                    + "; stop the old one, which has the lower term after a restore";
         }
         if (current.isEmpty()) {
             return "No leader: writes are rejected, cached objects are still served";
@@ -285,11 +324,6 @@ record Health(List<Node> nodes, List<String> behind) {
                             leader.node(),
                             leader.term());
         }
-        String otherLeaders = names(node -> isOutside(node) && node.hasRole("leader"));
-        if (!otherLeaders.isEmpty()) {
-            return "Split: n%d and %s lead different clusters; stop the nodes of the old one"
-                    .formatted(leader.node(), otherLeaders);
-        }
         return "Degraded: "
                 + describe(node -> node.status().isEmpty(), "unreachable")
                 + describe(node -> node.hasRole(NodeStatus.LOST_DISK), "rejected after losing data")
@@ -299,6 +333,24 @@ record Health(List<Node> nodes, List<String> behind) {
                 + (hasQuorum() ? "quorum intact" : "no quorum reachable from here");
     }
 
+    /** Returns whether the nodes have the data of more than one cluster. */
+    boolean isSplit() {
+        return clusters().size() > 1;
+    }
+
+    /** Describes each cluster by its nodes and its term. */
+    private List<String> clusters() {
+        Map<Long, Long> terms = new LinkedHashMap<>();
+        nodes.stream()
+                .flatMap(node -> node.status().stream())
+                .filter(status -> status.clusterId() != 0)
+                .forEach(status -> terms.merge(status.clusterId(), status.term(), Math::max));
+        List<String> clusters = new ArrayList<>();
+        terms.forEach((id, term) ->
+                clusters.add(names(node -> node.clusterId() == id) + " (term " + term + ")"));
+        return clusters;
+    }
+
     /** Returns whether a member is behind although it has its data. */
     boolean isLagging(Node node) {
         return behind.contains(node.name()) && !node.lacksData() && !isOutside(node);
@@ -306,7 +358,7 @@ record Health(List<Node> nodes, List<String> behind) {
 
     /**
      * Returns whether a node responds, but is not a member of the leader's cluster. It was removed,
-     * has yet to be added, or has the data of another cluster.
+     * or has yet to be added.
      */
     boolean isOutside(Node node) {
         if (node.status().isEmpty() || node.lacksData() || leader().isEmpty()) {

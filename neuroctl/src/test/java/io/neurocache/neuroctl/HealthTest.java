@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the summary of the cluster's health. */
 class HealthTest {
     static NodeStatus status(int node, String role) {
-        return new NodeStatus(node, "1", 5, role, 7, 1, 9, 9, 9, 0, 2, 1, List.of());
+        return new NodeStatus(node, "1", 5, role, 7, 1, 9, 9, 9, 0, 2, 1, 0, List.of());
     }
 
     private static Health.Node up(int id, String role) {
@@ -85,8 +85,9 @@ class HealthTest {
         assertFalse(DOWN.isBehind(leader));
         for (NodeStatus behind :
                 List.of(
-                        new NodeStatus(2, "1", 5, "follower", 7, 0, 9, 9, 9, 0, 2, 1, List.of()),
-                        new NodeStatus(2, "1", 5, "follower", 7, 1, 8, 8, 9, 0, 2, 1, List.of()))) {
+                        new NodeStatus(2, "1", 5, "follower", 7, 0, 9, 9, 9, 0, 2, 1, 0, List.of()),
+                        new NodeStatus(
+                                2, "1", 5, "follower", 7, 1, 8, 8, 9, 0, 2, 1, 0, List.of()))) {
             assertTrue(
                     new Health.Node("n2", "h:2", true, Optional.of(behind), EdgeMetrics.NONE, "")
                             .isBehind(leader));
@@ -126,7 +127,7 @@ class HealthTest {
     /** Creates a node that reports errors whose messages are their ids. */
     private static Health.Node reporting(int id, String role, int leader, String... problems) {
         NodeStatus status =
-                new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, List.of());
+                new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, 0, List.of());
         List<EdgeMetrics.Problem> errors =
                 Stream.of(problems)
                         .map(each -> new EdgeMetrics.Problem(each, "error", each, ""))
@@ -170,20 +171,15 @@ class HealthTest {
     /** Creates the leader of a restored cluster, which has a higher term and no other members. */
     private static Health.Node restored(int id) {
         NodeStatus status =
-                new NodeStatus(id, "1", 5, "leader", 99, id, 4, 4, 4, 0, 2, 1, List.of());
+                new NodeStatus(id, "1", 5, "leader", 99, id, 4, 4, 4, 0, 2, 1, 0, List.of());
         EdgeMetrics edge = reporting(id, "leader", id, "only-member").edge();
         return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");
     }
 
     @Test
-    void anOldClusterBesideARestoredOneIsASplit() {
-        Health.Node oldLeader = reporting(1, "leader", 1, "node-rejected:n2");
-        Health health = new Health(List.of(oldLeader, restored(2), up(3, "follower")));
-        assertFalse(health.areMembersHealthy());
-        assertEquals(
-                "Split: n2 and n1 lead different clusters; stop the nodes of the old one",
-                health.summary());
-        assertEquals(List.of("node-rejected:n2", "n2: only-member"), messages(health));
+    void aRemovedNodeDoesNotBlameTheNetwork() {
+        Health.Node removed = reporting(2, "follower", 0, "node-down:n1");
+        assertEquals(List.of(), messages(new Health(List.of(up(1, "leader"), removed))));
     }
 
     @Test

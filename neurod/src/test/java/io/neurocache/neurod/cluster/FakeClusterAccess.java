@@ -42,7 +42,7 @@ public class FakeClusterAccess implements ClusterAccess {
 
     @Override
     public NodeStatus status() {
-        return new NodeStatus(1, "v", 1, "follower", 1, 0, 0, 0, 0, 0, 0, 0, List.of());
+        return new NodeStatus(1, "v", 1, "follower", 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
     }
 
     @Override

@@ -27,6 +27,7 @@ class ReplicaLagTest {
                         0,
                         0,
                         0,
+                        0,
                         List.of(peer));
         return lag.lagging(status, seconds * SECOND);
     }

@@ -53,8 +53,8 @@ public sealed interface MemberRequest extends Request {
             return new AddMember(
                     fields.id(),
                     fields.member(),
-                    fields.raftAddress(),
-                    fields.edge(),
+                    fields.reachableAddress("raft"),
+                    fields.edge().isEmpty() ? "" : fields.reachableAddress("edge"),
                     fields.bool("learner"));
         }
 

@@ -12,6 +12,7 @@ import java.util.List;
  *     {@link #LOST_DISK}
  * @param leader the known leader, or {@link io.neurocache.raft.HardState#NONE}
  * @param snapshot the last index in its snapshot
+ * @param clusterId the ID of the cluster whose data it has; 0 if it has none yet
  * @param peers the other members, if the server is the leader; else empty
  */
 public record NodeStatus(
@@ -27,6 +28,7 @@ public record NodeStatus(
         long snapshot,
         long keys,
         long sessions,
+        long clusterId,
         List<Peer> peers) {
     /** The role of a follower while a leader replaces what its damaged disk has lost. */
     public static final String REPAIRING = "repairing";

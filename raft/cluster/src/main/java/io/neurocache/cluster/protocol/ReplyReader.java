@@ -50,7 +50,8 @@ public final class ReplyReader {
                     "last",
                     "snapshot",
                     "keys",
-                    "sessions");
+                    "sessions",
+                    "clusterId");
     private static final Set<String> ENTRY_FIELDS =
             Set.of("key", "size", "hash", "expires", "count", "used", "put", "edges", "index");
     private static final Set<String> PEER_FIELDS = Set.of("id", "match", "rtt_us");
@@ -263,6 +264,7 @@ public final class ReplyReader {
                 number(read, "snapshot"),
                 number(read, "keys"),
                 number(read, "sessions"),
+                read.number("clusterId", 0),
                 peers);
     }
 

@@ -129,6 +129,9 @@ public final class ReplyWriter {
         sink.ascii(",\"snapshot\":").number(status.snapshot());
         sink.ascii(",\"keys\":").number(status.keys());
         sink.ascii(",\"sessions\":").number(status.sessions());
+        if (status.clusterId() != 0) {
+            sink.ascii(",\"clusterId\":").number(status.clusterId());
+        }
         sink.ascii(",\"peers\":[");
         boolean first = true;
         for (NodeStatus.Peer peer : status.peers()) {

@@ -266,11 +266,15 @@ final class RequestFields {
         return address;
     }
 
-    /** Returns an address that other servers connect to. */
-    String raftAddress() throws WireException {
-        String address = address("raft");
+    /** Returns an address that other hosts connect to. */
+    String reachableAddress(String name) throws WireException {
+        String address = address(name);
         if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
-            throw invalid("\"raft\" must be an address that other nodes can reach, not " + address);
+            throw invalid(
+                    "\""
+                            + name
+                            + "\" must be an address that other nodes can reach, not "
+                            + address);
         }
         return address;
     }

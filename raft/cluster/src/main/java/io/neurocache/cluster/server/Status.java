@@ -107,6 +107,7 @@ final class Status {
                 driver.snapshots().index(),
                 state.kv().keys(),
                 state.kv().sessions(),
+                node.configuration().clusterId(),
                 peers);
     }
 

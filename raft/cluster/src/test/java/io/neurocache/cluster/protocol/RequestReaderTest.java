@@ -183,6 +183,7 @@ class RequestReaderTest {
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h:0\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h:65536\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h h:1\"}",
+                "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"h:1\",\"edge\":\"0.0.0.0:2\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"0.0.0.0:7000\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"[::]:7000\"}",
                 "{\"id\":7,\"op\":\"addMember\",\"member\":4,\"raft\":\"[::1:7000\"}",

@@ -108,8 +108,11 @@ final class Peers {
     private void connect(int id) {
         MemberEndpoints memberEndpoints = addressOf(id);
         if (memberEndpoints == null) {
-            // Normal while a new member receives the entries before the one that adds it.
-            log.debug("n{} does not know the address of n{}", config.id(), id);
+            log.info(
+                    "n{} does not know the address of n{}; if this lasts after it was added, it has"
+                            + " old data",
+                    config.id(),
+                    id);
             return;
         }
         int colon = memberEndpoints.raft().lastIndexOf(':');

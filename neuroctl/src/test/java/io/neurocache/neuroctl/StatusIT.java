@@ -1,0 +1,97 @@
+package io.neurocache.neuroctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.cluster.client.FakeServer;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ServerRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code status} says about endpoints that are not members of the first one's cluster. */
+class StatusIT {
+    private static final long RESTORED = 7;
+    private static final long OLD = 8;
+    private static final String SPLIT =
+            "Split: different clusters on %s and %s; stop the old one, which has the lower term"
+                    + " after a restore";
+
+    @TempDir Path folder;
+
+    private final List<Reply.Member> restoredMembers = new CopyOnWriteArrayList<>();
+
+    private static Reply.Member voter(int id, String address) {
+        return new Reply.Member(id, address, "", Reply.MemberKind.VOTER, false);
+    }
+
+    private static FakeServer server(NodeStatus status, List<Reply.Member> members)
+            throws IOException {
+        return new FakeServer(request ->
+                Optional.of(
+                        request instanceof ServerRequest.Members
+                                ? new Reply.Members(members)
+                                : new Reply.Status(status)));
+    }
+
+    private FakeServer restored() throws IOException {
+        NodeStatus status =
+                new NodeStatus(1, "1", 5, "leader", 99, 1, 4, 4, 4, 0, 2, 1, RESTORED, List.of());
+        FakeServer server = server(status, restoredMembers);
+        restoredMembers.add(voter(1, server.endpoint().toString()));
+        return server;
+    }
+
+    private static FakeServer withoutLeader(long clusterId, Reply.Member... members)
+            throws IOException {
+        return server(
+                new NodeStatus(2, "1", 5, "follower", 3, 0, 9, 9, 9, 0, 2, 1, clusterId, List.of()),
+                List.of(members));
+    }
+
+    private String summary(int exitCode, FakeServer first, FakeServer second) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        String endpoints = first.endpoint() + "," + second.endpoint();
+        Neuroctl neuroctl =
+                new Neuroctl(
+                        InputStream.nullInputStream(),
+                        out,
+                        new PrintStream(out, true, UTF_8),
+                        Io.Terminals.NONE,
+                        Map.of("XDG_CONFIG_HOME", folder.toString()));
+        int actual = neuroctl.run(List.of("status", "--check", "--endpoints", endpoints));
+        assertEquals(exitCode, actual, () -> out.toString(UTF_8));
+        return out.toString(UTF_8).lines().toList().getLast();
+    }
+
+    /** The old node has the role "joins" now, so it does not know the addresses of its members. */
+    @Test
+    void anOldNodeBesideARestoredOneIsASplitInAnyOrder() throws IOException {
+        try (FakeServer restored = restored();
+                FakeServer old = withoutLeader(OLD, voter(1, ""), voter(2, ""))) {
+            assertEquals(SPLIT.formatted("n1 (term 99)", "n2 (term 3)"), summary(7, restored, old));
+            assertEquals(SPLIT.formatted("n2 (term 3)", "n1 (term 99)"), summary(7, old, restored));
+        }
+    }
+
+    @Test
+    void aNodeThatWaitsToJoinIsNoSplit() throws IOException {
+        try (FakeServer restored = restored();
+                FakeServer joining = withoutLeader(0)) {
+            assertEquals("Single node", summary(0, restored, joining));
+            assertEquals(
+                    "Degraded: n2 not in the cluster of n1, quorum intact",
+                    summary(7, joining, restored));
+        }
+    }
+}
