@@ -8,7 +8,19 @@ import java.util.function.IntFunction;
  * it uses a second time. Single-threaded.
  */
 public class FirstServerViolation implements IntFunction<String> {
-    static final int MAX_LIVES = 60;
+    private static final int MAX_LIVES = 60;
+
+    /** A change of the servers or the simulation leads to other runs, so a search can be long. */
+    private static final int MAX_SEARCHED_LIVES = 1_500;
+
+    /** Repeats a search with further seeds until it finds a violation; empty if it does not. */
+    public static String find(IntFunction<String> search, int firstSeed) {
+        String found = "";
+        for (int tried = 0; found.isEmpty() && tried < MAX_SEARCHED_LIVES; tried += MAX_LIVES) {
+            found = search.apply(firstSeed + tried);
+        }
+        return found;
+    }
 
     /**
      * Searches for a violation.

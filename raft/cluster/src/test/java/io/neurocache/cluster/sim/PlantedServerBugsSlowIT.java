@@ -7,7 +7,6 @@ import io.neurocache.raft.sim.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PlantedServerBugsSlowIT {
     private static final int SHOWN = 150;
 
-    /** A change of the servers or the simulation leads to other runs, so a search can be long. */
-    private static final int MAX_LIVES = 1_500;
-
     private static final Mutant.World SERVERS =
             new Mutant.World(
                     List.of(
@@ -36,14 +32,8 @@ class PlantedServerBugsSlowIT {
     @ParameterizedTest
     @EnumSource
     void isFound(ServerBug bug) throws IOException {
-        IntFunction<String> search = Mutant.search(SERVERS, bug.edits);
         int first = Integer.getInteger("sim.from", bug.firstSeed);
-        String found = "";
-        for (int tried = 0;
-                found.isEmpty() && tried < MAX_LIVES;
-                tried += FirstServerViolation.MAX_LIVES) {
-            found = search.apply(first + tried);
-        }
+        String found = FirstServerViolation.find(Mutant.search(SERVERS, bug.edits), first);
         System.out.printf("%-40s %s%n", bug, found.substring(0, Math.min(SHOWN, found.length())));
         assertFalse(found.isEmpty(), bug + " is not found from seed " + first + " on");
     }

@@ -35,7 +35,7 @@ enum ServerBug {
                     "if (!isWriting || transfer == null || event.nextOffset() != writingTo) {"
                             + " return; } isWriting = false;")),
     ENTRIES_ON_DISK_BEFORE_THEIR_TERM(
-            544,
+            874,
             edit(
                     "raft/store/LogWriter.java",
                     "if (!hardState.equals(state.content().hardState())) {",
@@ -56,9 +56,9 @@ enum ServerBug {
                     "waiting.removeLast().proposal().failed(NOT_CONFIRMED);",
                     "waiting.removeLast().proposal().failed(REPLACED);")),
     KEPT_KEYS_WITHOUT_A_CHECKSUM(
-            275, edit("cluster/btree/Header.java", "page < pageCount;", "page < 1;")),
+            410, edit("cluster/btree/Header.java", "page < pageCount;", "page < 1;")),
     VOTER_WITHOUT_ITS_DISK(
-            60,
+            64,
             edit(
                     "raft/server/Peers.java",
                     "if (node.hasLostDisk(connected(hello))) {",
@@ -71,7 +71,7 @@ enum ServerBug {
                     "return votes.outcome(serverState.quorum(), log.lastIndex() == 0);",
                     "return votes.outcome(serverState.quorum(), false);")),
     HIGHEST_SEQUENCE_NUMBER_NEVER_APPLIED(
-            34,
+            79,
             edit(
                     "cluster/state/ClientSession.java",
                     "for (long back = 0; back < ahead; back++) { clear(seq - back); }",
@@ -91,7 +91,7 @@ enum ServerBug {
                     "if (member.hasLostEntries(prev, reply.round())) {",
                     "if (prev < 0) {")),
     DAMAGED_COPY_OF_THE_KEYS(
-            89,
+            134,
             edit(
                     "cluster/server/StateMachineFiles.java",
                     "} catch (IOException e) { log.warn(\"{} is damaged,",
