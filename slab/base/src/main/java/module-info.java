@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Assertions and disk allocation, for modules that share nothing else. Uses only the JDK. */
+/** Assertions, budgets and disk allocation, which all modules share. Uses only the JDK. */
 @NullMarked
 module io.neurocache.base {
     requires static transitive org.jspecify;

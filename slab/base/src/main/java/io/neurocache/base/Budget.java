@@ -1,0 +1,286 @@
+package io.neurocache.base;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A limited resource that clients share, such as bytes of memory or connections.
+ *
+ * <p>Whatever holds a part of the resource for a client has an {@link Account}, and charges it
+ * before it takes more. While there is enough, one client may have all of it. When there is not,
+ * the client that holds most loses its largest account, until the charge fits. This is max-min
+ * fairness: a client that holds less than the capacity divided by the number of clients never
+ * loses. Among equals, the client or account that has held its amount longest loses.
+ *
+ * <p>While there is enough, a charge takes constant time. The order of clients and accounts is only
+ * brought up to date when the resource is short, in logarithmic time for each one that has changed.
+ *
+ * <p>Not thread-safe. The callback of a revoked account runs within another account's {@link
+ * Account#charge}, and may use the budget.
+ */
+public final class Budget {
+    private final long capacity;
+    private final Map<Object, Client> clients = new HashMap<>();
+    private final Ranking<Client> ranking = new Ranking<>();
+    private long used;
+    private long changes;
+    private long revocations;
+
+    /** Creates a budget of a positive capacity, in any unit. */
+    public Budget(long capacity) {
+        Check.argument(capacity > 0, "the capacity must be positive", capacity);
+        this.capacity = capacity;
+    }
+
+    /**
+     * Returns the key of the client that an address belongs to. For IPv6 that is the /64 network,
+     * because a single subscriber has all of its addresses.
+     */
+    public static Object clientOf(InetAddress address) {
+        return address instanceof Inet6Address
+                ? (Object) ByteBuffer.wrap(address.getAddress()).getLong()
+                : address;
+    }
+
+    /**
+     * Opens an empty account, which must be closed.
+     *
+     * @param client any key with {@code equals}, usually from {@link #clientOf}
+     * @param onRevoked frees what the account held. Called at most once, after the budget has
+     *     closed the account, and not if the account's own charge fails
+     */
+    public Account open(Object client, Runnable onRevoked) {
+        return new Account(clients.computeIfAbsent(client, Client::new), onRevoked);
+    }
+
+    /** Returns the sum of all accounts, at most the capacity. */
+    public long used() {
+        return used;
+    }
+
+    /** Returns how much can be charged without revoking an account. */
+    public long available() {
+        return capacity - used;
+    }
+
+    /** Returns the sum of a client's accounts. */
+    public long heldBy(Object client) {
+        Client found = clients.get(client);
+        return found == null ? 0 : found.held;
+    }
+
+    /** Returns how many accounts were revoked and charges denied. */
+    public long revocations() {
+        return revocations;
+    }
+
+    /** What one connection, request or other unit of work holds. */
+    public final class Account extends Holder {
+        private final Client client;
+        private final Runnable onRevoked;
+        private boolean isClosed;
+
+        private Account(Client client, Runnable onRevoked) {
+            this.client = client;
+            this.onRevoked = onRevoked;
+            client.accounts.add(this);
+            if (client.accounts.size() == 1) {
+                ranking.add(client);
+            }
+        }
+
+        /**
+         * Takes an amount. If the resource is short, first revokes accounts of the clients that
+         * hold most, counting this amount.
+         *
+         * @return false if this account is the one to lose, or is closed. Nothing is charged then,
+         *     and an open account keeps what it had
+         */
+        public boolean charge(long amount) {
+            Check.argument(amount >= 0, "the amount must not be negative", amount);
+            while (!isClosed && amount > available()) {
+                Account loser = amount > capacity - held ? this : loser(amount);
+                revocations++;
+                if (loser == this) {
+                    return false;
+                }
+                loser.close();
+                loser.onRevoked.run();
+            }
+            if (!isClosed) {
+                add(amount);
+            }
+            return !isClosed;
+        }
+
+        private Account loser(long amount) {
+            add(amount);
+            Account loser = ranking.largest().accounts.largest();
+            add(-amount);
+            return loser;
+        }
+
+        /** Returns an amount that was charged. Does nothing once the account is closed. */
+        public void release(long amount) {
+            if (!isClosed) {
+                Check.argument(amount >= 0 && amount <= held, "more than was charged", amount);
+                add(-amount);
+            }
+        }
+
+        /** Charges or releases the difference to an amount; see {@link #charge}. */
+        public boolean resize(long amount) {
+            if (amount > held) {
+                return charge(amount - held);
+            }
+            release(held - amount);
+            return !isClosed;
+        }
+
+        /** Returns what is charged. */
+        public long held() {
+            return held;
+        }
+
+        /** Releases everything. Later calls do nothing. */
+        public void close() {
+            if (isClosed) {
+                return;
+            }
+            add(-held);
+            isClosed = true;
+            client.accounts.remove(this);
+            if (client.accounts.size() == 0) {
+                ranking.remove(client);
+                clients.remove(client.key);
+            }
+        }
+
+        private void add(long amount) {
+            if (amount != 0) {
+                used += amount;
+                changes++;
+                client.accounts.change(this, amount, changes);
+                ranking.change(client, amount, changes);
+            }
+        }
+    }
+
+    private static final class Client extends Holder {
+        final Object key;
+        final Ranking<Account> accounts = new Ranking<>();
+
+        Client(Object key) {
+            this.key = key;
+        }
+    }
+
+    /** A member of a ranking. */
+    abstract static class Holder {
+        long held;
+        long changedAt;
+
+        /** The two values by which it is placed in the heap. */
+        long rankedHeld;
+
+        long rankedAt;
+        int heapIndex;
+
+        /** The index among the changed members; -1 if the heap is up to date. */
+        int changedIndex = -1;
+
+        final boolean losesBefore(Holder other) {
+            return rankedHeld != other.rankedHeld
+                    ? rankedHeld > other.rankedHeld
+                    : rankedAt < other.rankedAt;
+        }
+    }
+
+    /** A binary max-heap that applies changes of its members only when the largest is needed. */
+    private static final class Ranking<T extends Holder> {
+        private final List<T> heap = new ArrayList<>(2);
+        private final List<T> changed = new ArrayList<>(2);
+
+        int size() {
+            return heap.size();
+        }
+
+        void add(T member) {
+            heap.add(member);
+            sift(member, heap.size() - 1);
+        }
+
+        void remove(T member) {
+            T last = heap.removeLast();
+            if (last != member) {
+                sift(last, member.heapIndex);
+            }
+            if (member.changedIndex >= 0) {
+                T moved = changed.removeLast();
+                if (moved != member) {
+                    moved.changedIndex = member.changedIndex;
+                    changed.set(moved.changedIndex, moved);
+                }
+            }
+        }
+
+        void change(T member, long amount, long now) {
+            member.held += amount;
+            member.changedAt = now;
+            if (member.changedIndex < 0) {
+                member.changedIndex = changed.size();
+                changed.add(member);
+            }
+        }
+
+        T largest() {
+            while (!changed.isEmpty()) {
+                T member = changed.removeLast();
+                member.changedIndex = -1;
+                member.rankedHeld = member.held;
+                member.rankedAt = member.changedAt;
+                sift(member, member.heapIndex);
+            }
+            return heap.getFirst();
+        }
+
+        /** Puts a member at an index, and moves it up or down to its place. */
+        private void sift(T member, int from) {
+            int index = from;
+            while (index > 0 && member.losesBefore(heap.get((index - 1) / 2))) {
+                index = fill(index, heap.get((index - 1) / 2));
+            }
+            for (T child = firstChild(index);
+                    child != null && child.losesBefore(member);
+                    child = firstChild(index)) {
+                index = fill(index, child);
+            }
+            heap.set(index, member);
+            member.heapIndex = index;
+        }
+
+        /** Moves a member to a free index, and returns the index that is free now. */
+        private int fill(int free, T member) {
+            int old = member.heapIndex;
+            heap.set(free, member);
+            member.heapIndex = free;
+            return old;
+        }
+
+        private @Nullable T firstChild(int index) {
+            int left = 2 * index + 1;
+            if (left >= heap.size()) {
+                return null;
+            }
+            boolean isRight =
+                    left + 1 < heap.size() && heap.get(left + 1).losesBefore(heap.get(left));
+            return heap.get(isRight ? left + 1 : left);
+        }
+    }
+}

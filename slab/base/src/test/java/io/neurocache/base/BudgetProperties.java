@@ -1,0 +1,124 @@
+package io.neurocache.base;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+class BudgetProperties {
+    private static final int CAPACITY = 1000;
+    private static final int CLIENTS = 12;
+
+    private final Budget budget = new Budget(CAPACITY);
+    private final List<User> users = new ArrayList<>();
+    private int charging = -1;
+    private long amount;
+
+    /** An account, and what it should hold. */
+    private final class User {
+        final int client;
+        final Budget.Account account;
+        long held;
+
+        User(int client) {
+            this.client = client;
+            this.account = budget.open(client, this::revoked);
+            users.add(this);
+        }
+
+        void revoked() {
+            assertTrue(sum() + amount > CAPACITY, "revoked although there was enough");
+            assertHoldsMost(client);
+            users.remove(this);
+        }
+    }
+
+    @Property(tries = 200)
+    void onlyTheClientThatHoldsMostLosesAndOnlyWhenTheResourceIsShort(@ForAll long seed) {
+        var random = new Random(seed);
+        for (int step = 0; step < 500; step++) {
+            if (users.isEmpty() || random.nextInt(4) == 0) {
+                var _ = new User(random.nextInt(CLIENTS));
+            }
+            User user = users.get(random.nextInt(users.size()));
+            switch (random.nextInt(8)) {
+                case 0 -> {
+                    user.account.close();
+                    users.remove(user);
+                }
+                case 1 -> {
+                    user.held /= 2;
+                    assertTrue(user.account.resize(user.held));
+                }
+                default -> charge(user, random.nextInt(60));
+            }
+            assertEquals(sum(), budget.used());
+            assertTrue(budget.used() <= CAPACITY);
+        }
+        users.forEach(user -> user.account.close());
+        users.clear();
+        assertEquals(0, budget.used());
+    }
+
+    private void charge(User user, long more) {
+        charging = user.client;
+        amount = more;
+        if (user.account.charge(more)) {
+            user.held += more;
+        } else {
+            assertHoldsMost(user.client);
+        }
+    }
+
+    private void assertHoldsMost(int loser) {
+        for (int client = 0; client < CLIENTS; client++) {
+            assertTrue(wanted(client) <= wanted(loser), client + " holds more than " + loser);
+        }
+    }
+
+    private long wanted(int client) {
+        long held = users.stream().filter(u -> u.client == client).mapToLong(u -> u.held).sum();
+        return client == charging ? held + amount : held;
+    }
+
+    private long sum() {
+        return users.stream().mapToLong(user -> user.held).sum();
+    }
+
+    @Example
+    void amongEqualsTheOldestLoses() {
+        var two = new Budget(2);
+        List<String> revoked = new ArrayList<>();
+        for (String name : List.of("a", "b", "c", "d")) {
+            assertTrue(two.open(name, () -> revoked.add(name)).charge(1));
+        }
+        assertEquals(List.of("a", "b"), revoked);
+    }
+
+    @Example
+    void aChargeThatCanNeverFitRevokesNothing() {
+        Budget.Account other = budget.open("a", () -> {});
+        assertTrue(other.charge(CAPACITY));
+        assertFalse(budget.open("b", () -> {}).charge(CAPACITY + 1));
+        assertEquals(CAPACITY, other.held());
+    }
+
+    @Example
+    void anIpv6NetworkIsOneClient() {
+        assertEquals(clientOf("2001:db8::1"), clientOf("2001:db8::ffff:2"));
+        assertNotEquals(clientOf("2001:db8::1"), clientOf("2001:db8:0:1::1"));
+        assertNotEquals(clientOf("192.0.2.1"), clientOf("192.0.2.2"));
+    }
+
+    private static Object clientOf(String address) {
+        return Budget.clientOf(InetAddress.ofLiteral(address));
+    }
+}
