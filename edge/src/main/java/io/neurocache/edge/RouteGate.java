@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import io.neurocache.base.Budget;
 import io.neurocache.edge.access.PasswordCheck;
 import io.neurocache.edge.access.RateLimiter;
 import io.neurocache.edge.cache.CacheRequest;
@@ -15,6 +16,7 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -97,19 +99,64 @@ final class RouteGate implements AutoCloseable {
         } else if (access.users().isEmpty()) {
             next.run();
         } else {
-            passwordCheck.check(
-                    access.users(),
-                    exchange.request().fields().first("Authorization"),
-                    exchange.eventLoop(),
-                    result -> {
-                        switch (result) {
-                            case PASSED -> next.run();
-                            case FAILED -> askForPassword(exchange);
-                            case OVERLOADED ->
-                                    responses.unavailable(
-                                            exchange, "Too many passwords are being checked.");
-                        }
-                    });
+            checkPassword(exchange, access, client, next);
+        }
+    }
+
+    private void checkPassword(
+            Exchange exchange, AccessRules access, InetAddress client, Runnable next) {
+        Login login = new Login(exchange, next);
+        exchange.setListener(login);
+        login.drop =
+                passwordCheck.check(
+                        access.users(),
+                        exchange.request().fields().first("Authorization"),
+                        Budget.clientOf(client),
+                        login::checked);
+        login.isStarted = true;
+    }
+
+    /** A request whose password is being checked. */
+    private final class Login implements Exchange.Listener {
+        private final Exchange exchange;
+        private final Runnable next;
+        private Runnable drop = () -> {};
+        private boolean isStarted;
+
+        Login(Exchange exchange, Runnable next) {
+            this.exchange = exchange;
+            this.next = next;
+        }
+
+        /** Called on any thread, also while the password of another request is being queued. */
+        void checked(PasswordCheck.Result result) {
+            if (exchange.eventLoop().inEventLoop() && !isStarted) {
+                proceed(result);
+                return;
+            }
+            try {
+                exchange.eventLoop().execute(() -> proceed(result));
+            } catch (RejectedExecutionException closed) {
+                // The edge has been closed, and the exchange with it.
+                return;
+            }
+        }
+
+        private void proceed(PasswordCheck.Result result) {
+            switch (result) {
+                case PASSED -> next.run();
+                case FAILED -> askForPassword(exchange);
+                case OVERLOADED ->
+                        responses.unavailable(exchange, "Too many passwords are being checked.");
+            }
+        }
+
+        @Override
+        public void writable() {}
+
+        @Override
+        public void closed(boolean complete) {
+            drop.run();
         }
     }
 

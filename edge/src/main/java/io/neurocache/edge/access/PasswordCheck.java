@@ -1,22 +1,29 @@
 package io.neurocache.edge.access;
 
+import io.neurocache.base.Budget;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.commons.codec.digest.Crypt;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks user names and passwords (RFC 7617) against hashes of SHA-crypt.
@@ -24,11 +31,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Such a hash takes milliseconds on purpose. So it is computed on one thread of its own, and
  * only for credentials that have not passed yet; those that have are remembered as a keyed SHA-256.
  *
- * <p>Safe from any thread; does not block.
+ * <p>The next password is one of the client that has had the fewest checked since the queue was
+ * last empty. A client that guesses therefore waits behind all who log in.
+ *
+ * <p>Safe from any thread; does not wait for a hash.
  */
 public final class PasswordCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PasswordCheck.class);
     private static final String BASIC = "Basic ";
-    private static final int MAX_WAITING = 1000;
+
+    /** The time for a hash grows with the square of the length. */
+    private static final int MAX_PASSWORD_BYTES = 256;
+
+    private static final int MAX_WAITING = 2048;
+    private static final int MAX_CLIENTS = 10_000;
     private static final int MAX_PASSED = 10_000;
     private static final int IDLE_SECONDS = 10;
 
@@ -38,7 +54,7 @@ public final class PasswordCheck implements AutoCloseable {
         PASSED,
         /** The user or the password is wrong, or there is none. */
         FAILED,
-        /** Too many passwords are waiting to be checked. */
+        /** Too many passwords are waiting to be checked, and most of them are this client's. */
         OVERLOADED
     }
 
@@ -50,8 +66,15 @@ public final class PasswordCheck implements AutoCloseable {
                     1,
                     IDLE_SECONDS,
                     TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(MAX_WAITING),
-                    Thread.ofPlatform().daemon().name("edge-password").factory());
+                    new LinkedBlockingQueue<>(1),
+                    Thread.ofPlatform().daemon().name("edge-password").factory(),
+                    // A run that is queued takes all passwords that wait.
+                    new ThreadPoolExecutor.DiscardPolicy());
+
+    // Guarded by this.
+    private final Budget places = new Budget(MAX_WAITING);
+    private final Set<Attempt> waiting = new LinkedHashSet<>();
+    private final Map<Object, Integer> checkedByClient = new HashMap<>();
 
     /** Creates a check that has seen no credentials. Its thread runs only while it is needed. */
     public PasswordCheck() {
@@ -64,18 +87,21 @@ public final class PasswordCheck implements AutoCloseable {
      *
      * @param users the hashes by user name, at least one
      * @param authorization the value of that field, or null
-     * @param loop where the callback runs, unless the result is known at once
+     * @param client the key of the client in a {@link Budget}
+     * @param callback gets the result once, on any thread, unless the check is dropped. Must not
+     *     block
+     * @return drops the check if it still waits; to be run when the client has left
      */
-    public void check(
+    public Runnable check(
             Map<String, String> users,
             @Nullable String authorization,
-            Executor loop,
+            Object client,
             Consumer<Result> callback) {
         byte[] credentials = credentials(authorization);
         int colon = indexOfColon(credentials);
-        if (colon < 0) {
+        if (colon < 0 || credentials.length - colon - 1 > MAX_PASSWORD_BYTES) {
             callback.accept(Result.FAILED);
-            return;
+            return () -> {};
         }
         String user = new String(credentials, 0, colon, StandardCharsets.UTF_8);
         String known = users.get(user);
@@ -84,30 +110,86 @@ public final class PasswordCheck implements AutoCloseable {
         String proof = proof(hash, credentials);
         if (known != null && passed.contains(proof)) {
             callback.accept(Result.PASSED);
-            return;
+            return () -> {};
         }
         byte[] password = Arrays.copyOfRange(credentials, colon + 1, credentials.length);
-        try {
-            hashing.execute(() -> {
-                boolean isRight =
-                        (known != null && passed.contains(proof)) || matches(password, hash);
-                if (isRight && known != null) {
-                    remember(proof);
-                }
-                respond(loop, callback, isRight && known != null ? Result.PASSED : Result.FAILED);
-            });
-        } catch (RejectedExecutionException full) {
+        Runnable drop =
+                enqueue(
+                        client,
+                        () -> verify(password, hash, known == null ? null : proof),
+                        callback);
+        hashing.execute(this::checkAll);
+        return drop;
+    }
+
+    /** A password that waits to be checked. Guarded by the lock of the check. */
+    private final class Attempt {
+        private final Object client;
+        private final BooleanSupplier isRight;
+        private final Consumer<Result> callback;
+        private final Budget.Account place;
+
+        Attempt(Object client, BooleanSupplier isRight, Consumer<Result> callback) {
+            this.client = client;
+            this.isRight = isRight;
+            this.callback = callback;
+            this.place = places.open(client, this::reject);
+        }
+
+        void reject() {
+            remove(this);
             callback.accept(Result.OVERLOADED);
         }
     }
 
-    private static void respond(Executor loop, Consumer<Result> callback, Result result) {
-        try {
-            loop.execute(() -> callback.accept(result));
-        } catch (RejectedExecutionException closed) {
-            // The edge has been closed, and the exchange with it.
-            return;
+    private synchronized Runnable enqueue(
+            Object client, BooleanSupplier isRight, Consumer<Result> callback) {
+        Attempt attempt = new Attempt(client, isRight, callback);
+        if (attempt.place.charge(1)) {
+            waiting.add(attempt);
+        } else {
+            attempt.reject();
         }
+        return () -> remove(attempt);
+    }
+
+    private synchronized void remove(Attempt attempt) {
+        waiting.remove(attempt);
+        attempt.place.close();
+    }
+
+    private void checkAll() {
+        for (Attempt next = takeNext(); next != null; next = takeNext()) {
+            next.callback.accept(next.isRight.getAsBoolean() ? Result.PASSED : Result.FAILED);
+        }
+    }
+
+    private synchronized @Nullable Attempt takeNext() {
+        if (waiting.isEmpty() || checkedByClient.size() >= MAX_CLIENTS) {
+            checkedByClient.clear();
+        }
+        if (waiting.isEmpty()) {
+            return null;
+        }
+        Attempt next =
+                Collections.min(
+                        waiting,
+                        Comparator.comparing(each -> checkedByClient.getOrDefault(each.client, 0)));
+        checkedByClient.merge(next.client, 1, Integer::sum);
+        remove(next);
+        return next;
+    }
+
+    /** Returns whether a password is right. The proof is null for an unknown user. */
+    private boolean verify(byte[] password, String hash, @Nullable String proof) {
+        if (proof != null && passed.contains(proof)) {
+            return true;
+        }
+        if (!matches(password, hash) || proof == null) {
+            return false;
+        }
+        remember(proof);
+        return true;
     }
 
     private void remember(String proof) {
@@ -150,13 +232,19 @@ public final class PasswordCheck implements AutoCloseable {
     }
 
     private static boolean matches(byte[] password, String hash) {
-        byte[] computed = Crypt.crypt(password, hash).getBytes(StandardCharsets.UTF_8);
-        return MessageDigest.isEqual(computed, hash.getBytes(StandardCharsets.UTF_8));
+        try {
+            byte[] computed = Crypt.crypt(password, hash).getBytes(StandardCharsets.UTF_8);
+            return MessageDigest.isEqual(computed, hash.getBytes(StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException invalidHash) {
+            LOG.warn("cannot check a password: basic-auth has a hash that is not valid");
+            return false;
+        }
     }
 
     /** Drops the passwords that wait to be checked. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        List.copyOf(waiting).forEach(this::remove);
         hashing.shutdownNow();
     }
 }
