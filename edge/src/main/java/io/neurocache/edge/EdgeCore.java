@@ -40,7 +40,7 @@ final class EdgeCore implements AutoCloseable {
     private final AtomicReference<Routes> routes = new AtomicReference<>(Routes.NONE);
     private final SyntheticResponses responses;
     private final RouteGate gate;
-    private final UpstreamRequestBuilder upstreamRequests = new UpstreamRequestBuilder();
+    private final UpstreamRequestBuilder upstreamRequests;
     private final UpstreamSelector upstreams;
     private final Compressor compressor;
     private final ActiveFills activeFills;
@@ -71,8 +71,9 @@ final class EdgeCore implements AutoCloseable {
             Limits limits,
             Clock clock) {
         responses = new SyntheticResponses(clock);
-        gate = new RouteGate(routes::get, responses);
+        gate = new RouteGate(responses);
         upstreams = new UpstreamSelector(origins, peers, objectCatalog, cluster, counters);
+        upstreamRequests = new UpstreamRequestBuilder(upstreams::pseudonym);
         compressor = new Compressor(objects, cluster, counters);
         RequestHistory history = new RequestHistory();
         explainer = new UrlExplainer(objects, cluster, routes::get, history, clock);
@@ -89,13 +90,12 @@ final class EdgeCore implements AutoCloseable {
                         counters,
                         limits,
                         clock);
-        ObserverNotifier notifier = new ObserverNotifier(observer, history, routes::get, clock);
+        ObserverNotifier notifier = new ObserverNotifier(observer, history, clock);
         Responder responder = new Responder(clock, counters, upstreams::self);
         passThrough =
                 new PassThrough(
                         origins,
                         upstreamRequests,
-                        routes::get,
                         activeFills,
                         new Invalidator(objects.variants(), cluster, objectCatalog, routes::get),
                         responses,
@@ -112,7 +112,6 @@ final class EdgeCore implements AutoCloseable {
                         notifier,
                         objects.store(),
                         cluster,
-                        routes::get,
                         counters,
                         clock);
         cache =

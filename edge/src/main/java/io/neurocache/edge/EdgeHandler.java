@@ -11,10 +11,10 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteOptions;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.exchange.ClientIdentity;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -92,6 +92,13 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     @Override
+    public Visitor identify(RequestHead request, Visitor connected) {
+        return request.fields().contains(PeerRequestInfo.NAME)
+                ? Visitor.fromPeer(request.fields())
+                : connected.resolve(request.fields(), routes.get());
+    }
+
+    @Override
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
         String path = Route.pathOf(request.target());
@@ -117,11 +124,14 @@ final class EdgeHandler implements ExchangeHandler {
 
     /**
      * Handles a page on the node's own listener, which asks no client for a certificate. So sites
-     * that need one are not served, and other edges get their pages from the origin.
+     * that need one are only served to peers whose visitor has shown it.
      */
     private void handleOpenPage(Exchange exchange) {
-        Site site = routes.get().sites().find(exchange.request().authority());
-        if (site != null && site.needsClientCertificate()) {
+        String authority = exchange.request().authority();
+        Site site = routes.get().sites().find(authority);
+        if (site != null
+                && site.needsClientCertificate()
+                && !exchange.visitor().isCertifiedFor(authority)) {
             responses.text(exchange, 421, "This host is only served by its own listeners.");
         } else {
             handlePage(exchange);
@@ -171,7 +181,7 @@ final class EdgeHandler implements ExchangeHandler {
                 gate.enter(
                         exchange,
                         cacheRequest,
-                        request.scheme(),
+                        exchange.visitor().scheme(),
                         () -> cache.serve(exchange, cacheRequest));
             }
             case "PUT" -> {
@@ -220,7 +230,7 @@ final class EdgeHandler implements ExchangeHandler {
         String path = Route.pathOf(request.target());
         PeerRequestInfo peer = PeerRequestInfo.of(request.fields());
         Routes active = routes.get();
-        String scheme = ClientIdentity.scheme(exchange, peer, active);
+        String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
                 CacheRequest.ofPage(active, request, scheme, path, activeFills.lastNumber(), peer);
         exchange.describe(ResponseOutcome.LOCAL, cacheRequest.route(), "");
@@ -270,7 +280,7 @@ final class EdgeHandler implements ExchangeHandler {
         RequestHead request = exchange.request();
         List<AddressRange> permitted = route == null ? List.of() : route.purgeFrom();
         InetAddress connection = exchange.remoteAddress().getAddress();
-        InetAddress client = ClientIdentity.address(exchange, routes.get());
+        InetAddress client = exchange.visitor().address();
         if (accessControl.mayPurge(
                 request, exchange::isFromOwnUser, connection, client, permitted)) {
             objectApi.purgePage(exchange);

@@ -10,14 +10,11 @@ import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteOptions;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.ClientIdentity;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,18 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RouteGate implements AutoCloseable {
     private final long startNanos = System.nanoTime();
-    private final Supplier<Routes> routes;
     private final SyntheticResponses responses;
     private final PasswordCheck passwordCheck = new PasswordCheck();
     private final RateLimiter rateLimiter = new RateLimiter();
 
-    /**
-     * Creates a gate.
-     *
-     * @param routes returns the active routes, which know the trusted proxies
-     */
-    RouteGate(Supplier<Routes> routes, SyntheticResponses responses) {
-        this.routes = routes;
+    RouteGate(SyntheticResponses responses) {
         this.responses = responses;
     }
 
@@ -83,7 +73,7 @@ final class RouteGate implements AutoCloseable {
             next.run();
             return;
         }
-        InetAddress client = ClientIdentity.address(exchange, routes.get());
+        InetAddress client = exchange.visitor().address();
         if (!access.permits(client)) {
             responses.text(exchange, 403, "This address may not use the page.");
             return;

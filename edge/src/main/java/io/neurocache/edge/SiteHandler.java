@@ -4,9 +4,9 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.exchange.ClientIdentity;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -60,15 +60,19 @@ final class SiteHandler implements ExchangeHandler {
     }
 
     @Override
+    public Visitor identify(RequestHead request, Visitor connected) {
+        return connected.resolve(request.fields(), routes.get());
+    }
+
+    @Override
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
-        Routes active = routes.get();
-        Site site = active.sites().find(request.authority());
+        Site site = routes.get().sites().find(request.authority());
         if (site == null) {
             respond(exchange, 421, Fields.EMPTY, "No site is configured for this host.\n");
         } else if (request.target().startsWith(CHALLENGES)) {
             handleChallenge(exchange, site);
-        } else if (mustRedirect(exchange, site, active)) {
+        } else if (mustRedirect(exchange, site)) {
             String location = "https://" + authority(request) + request.target();
             respond(exchange, 308, Fields.of("Location", location), "Use " + location + "\n");
         } else {
@@ -82,8 +86,7 @@ final class SiteHandler implements ExchangeHandler {
      */
     private void handlePage(Exchange exchange, Site site) {
         if (site.needsClientCertificate()
-                && !exchange.certifiedHost()
-                        .equals(HostMap.normalized(exchange.request().authority()))) {
+                && !exchange.visitor().isCertifiedFor(exchange.request().authority())) {
             String text = "This host needs a client certificate and a connection of its own.\n";
             respond(exchange, 421, Fields.EMPTY, text);
         } else {
@@ -110,13 +113,13 @@ final class SiteHandler implements ExchangeHandler {
                                 }));
     }
 
-    private static boolean mustRedirect(Exchange exchange, Site site, Routes active) {
+    private static boolean mustRedirect(Exchange exchange, Site site) {
         RequestHead request = exchange.request();
         return !site.servesHttp()
                 && !exchange.secure()
                 && request.target().startsWith("/")
                 && !isPurge(request)
-                && ClientIdentity.scheme(exchange, null, active).equals("http");
+                && exchange.visitor().scheme().equals("http");
     }
 
     /** Applications send these from their own server, and do not follow redirects. */

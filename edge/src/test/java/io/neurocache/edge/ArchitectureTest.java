@@ -46,7 +46,7 @@ class ArchitectureTest {
                     catalog: http coherence
                     client: http config insight tls
                     store: http rules coherence config insight eviction catalog
-                    upstream: http rules coherence config insight tls catalog client
+                    upstream: http rules coherence config insight exchange tls catalog client
                     compression: rules coherence insight store
                     fill: http rules coherence config insight explain client store upstream \
                           compression

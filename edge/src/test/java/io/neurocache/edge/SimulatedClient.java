@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A client that reads at its own pace, may leave, and checks the response that it gets. */
@@ -115,6 +117,12 @@ final class SimulatedClient implements Exchange {
     @Override
     public HttpVersion protocol() {
         return HttpVersion.HTTP_1_1;
+    }
+
+    @Override
+    public Visitor visitor() {
+        return new Visitor(
+                remoteAddress().getAddress(), List.of(), request().scheme(), protocol(), "");
     }
 
     @Override

@@ -322,7 +322,6 @@ record Node(
 
     /** Shows the routes to operators, and this edge's address and key to its peers. */
     private void publish(Origins origins, ServerCertificate certificate) {
-        accessLog.ifPresent(log -> log.replaceRoutes(origins.routes()));
         operators.replaceOrigins(origins);
         events.routes(origins.routes());
         membership.announce(

@@ -6,7 +6,6 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.FillRequest;
@@ -27,7 +26,6 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
 import java.time.Clock;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,15 +41,10 @@ public final class MissHandler {
     private final ObserverNotifier observerNotifier;
     private final ResponseStore store;
     private final Cluster cluster;
-    private final Supplier<Routes> routes;
     private final EdgeCounters counters;
     private final Clock clock;
 
-    /**
-     * Creates a handler.
-     *
-     * @param routes returns the active routes
-     */
+    /** Creates a handler. */
     public MissHandler(
             ActiveFills activeFills,
             PassThrough passThrough,
@@ -60,7 +53,6 @@ public final class MissHandler {
             ObserverNotifier observerNotifier,
             ResponseStore store,
             Cluster cluster,
-            Supplier<Routes> routes,
             EdgeCounters counters,
             Clock clock) {
         this.activeFills = activeFills;
@@ -70,7 +62,6 @@ public final class MissHandler {
         this.observerNotifier = observerNotifier;
         this.store = store;
         this.cluster = cluster;
-        this.routes = routes;
         this.counters = counters;
         this.clock = clock;
     }
@@ -106,8 +97,7 @@ public final class MissHandler {
     }
 
     private FillRequest toFetch(Exchange exchange, CacheRequest cacheRequest) {
-        return RouteRules.toFetch(
-                RouteRules.client(exchange, cacheRequest, routes.get()), cacheRequest);
+        return RouteRules.toFetch(RouteRules.client(exchange, cacheRequest), cacheRequest);
     }
 
     /** A request that waits for a fill. Confined to one event loop at a time. */

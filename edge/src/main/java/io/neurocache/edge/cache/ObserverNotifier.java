@@ -3,8 +3,6 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.ClientIdentity;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.explain.OriginError;
@@ -23,7 +21,6 @@ import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.traffic.Outcome;
 import java.time.Clock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,22 +34,15 @@ public final class ObserverNotifier {
 
     private final CacheObserver cacheObserver;
     private final RequestHistory history;
-    private final Supplier<Routes> routes;
     private final Clock clock;
 
     /**
      * Creates a notifier.
      *
      * @param history gets all requests but hits
-     * @param routes returns the active routes, which know the trusted proxies
      */
-    public ObserverNotifier(
-            CacheObserver cacheObserver,
-            RequestHistory history,
-            Supplier<Routes> routes,
-            Clock clock) {
+    public ObserverNotifier(CacheObserver cacheObserver, RequestHistory history, Clock clock) {
         this.history = history;
-        this.routes = routes;
         this.cacheObserver = cacheObserver;
         this.clock = clock;
     }
@@ -318,7 +308,7 @@ public final class ObserverNotifier {
             long ttlSeconds,
             long waitedMicros) {
         cacheObserver.responseSent(
-                ClientIdentity.address(exchange, routes.get()),
+                exchange.visitor().address(),
                 cacheRequest.key(),
                 how,
                 bytes,

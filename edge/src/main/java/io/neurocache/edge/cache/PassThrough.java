@@ -3,7 +3,6 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
@@ -21,7 +20,6 @@ import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import java.time.Clock;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class PassThrough {
     private final OriginClient origins;
     private final UpstreamRequestBuilder upstreamRequests;
-    private final Supplier<Routes> routes;
     private final ActiveFills activeFills;
     private final Invalidator invalidator;
     private final SyntheticResponses syntheticResponses;
@@ -44,14 +41,12 @@ public final class PassThrough {
     /**
      * Creates an instance.
      *
-     * @param routes returns the active routes
      * @param activeFills knows which keys have responses that are not stored
      * @param self returns this edge's ID in its cluster
      */
     public PassThrough(
             OriginClient origins,
             UpstreamRequestBuilder upstreamRequests,
-            Supplier<Routes> routes,
             ActiveFills activeFills,
             Invalidator invalidator,
             SyntheticResponses syntheticResponses,
@@ -61,7 +56,6 @@ public final class PassThrough {
             IntSupplier self) {
         this.origins = origins;
         this.upstreamRequests = upstreamRequests;
-        this.routes = routes;
         this.activeFills = activeFills;
         this.invalidator = invalidator;
         this.syntheticResponses = syntheticResponses;
@@ -102,8 +96,7 @@ public final class PassThrough {
     /** Forwards a request, with the reason for {@code Cache-Status}. */
     void forward(Exchange exchange, CacheRequest cacheRequest, CacheStatus.Reason reason) {
         counters.passed.increment();
-        RequestHead request =
-                upstreamRequests.forwarded(RouteRules.client(exchange, cacheRequest, routes.get()));
+        RequestHead request = upstreamRequests.forwarded(RouteRules.client(exchange, cacheRequest));
         if (exchange.isWebSocketRequest()) {
             Fields.Builder fields = request.fields().toBuilder();
             request = request.withFields(fields.set("Upgrade", "websocket").build());

@@ -4,10 +4,10 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.insight.CacheObserver;
@@ -153,8 +153,7 @@ public final class Prefetcher {
                         key,
                         cacheRequest.target(),
                         cacheRequest.route(),
-                        HttpVersion.HTTP_1_1,
-                        "");
+                        Visitor.none(cacheRequest.head().scheme()));
         StaleResponse stored = inspector.acquireStale(key);
         try {
             activeFills.refresh(

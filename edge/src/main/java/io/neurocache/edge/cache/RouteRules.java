@@ -3,8 +3,6 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.ClientIdentity;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.rules.CacheControl;
@@ -53,14 +51,13 @@ final class RouteRules {
     }
 
     /** Returns what an upstream may learn of a request. */
-    static ClientRequest client(Exchange exchange, CacheRequest cacheRequest, Routes routes) {
+    static ClientRequest client(Exchange exchange, CacheRequest cacheRequest) {
         return new ClientRequest(
                 cacheRequest.head(),
                 cacheRequest.key(),
                 cacheRequest.target(),
                 cacheRequest.route(),
-                exchange.protocol(),
-                ClientIdentity.addresses(exchange, routes));
+                exchange.visitor());
     }
 
     /** Returns what to fetch for a request. */

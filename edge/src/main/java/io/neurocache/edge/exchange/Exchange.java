@@ -26,6 +26,9 @@ public interface Exchange {
     /** The request's head, already checked for syntax and framing. */
     RequestHead request();
 
+    /** The client of the request, also if a trusted proxy or a peer has passed it on. */
+    Visitor visitor();
+
     /** The HTTP version of the request. */
     HttpVersion protocol();
 
@@ -33,8 +36,8 @@ public interface Exchange {
     boolean secure();
 
     /**
-     * The remote address of the connection. Behind a TCP proxy with the PROXY protocol, the
-     * client's address.
+     * The remote address of the connection, which may be that of a proxy or peer. Behind a TCP
+     * proxy with the PROXY protocol, the address that it reported.
      */
     InetSocketAddress remoteAddress();
 
@@ -44,14 +47,6 @@ public interface Exchange {
      */
     default boolean isFromOwnUser() {
         return false;
-    }
-
-    /**
-     * The host, without a port, for which the client of this connection has shown a certificate;
-     * empty if it has not. The certificates of another host may be for other clients.
-     */
-    default String certifiedHost() {
-        return "";
     }
 
     /** The thread that owns this exchange. */

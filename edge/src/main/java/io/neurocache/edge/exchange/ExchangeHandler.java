@@ -15,4 +15,14 @@ public interface ExchangeHandler {
     default RequestHead received(RequestHead request) {
         return request;
     }
+
+    /**
+     * Returns the visitor of a request. Called once, before its exchange begins.
+     *
+     * @param request the result of {@link #received}
+     * @param connected the other end of the connection, which may be a proxy or a peer
+     */
+    default Visitor identify(RequestHead request, Visitor connected) {
+        return connected;
+    }
 }

@@ -4,7 +4,6 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.MissReason;
-import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +17,8 @@ public interface FinishedResponse {
     /** Returns the HTTP version of the request. */
     HttpVersion protocol();
 
-    /** Returns the remote address of the connection. */
-    InetSocketAddress remoteAddress();
+    /** Returns the client of the request. */
+    Visitor visitor();
 
     /** Returns the status, or 0 if the client left before there was one. */
     int status();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code NeuroCache-Peer} field of a request from one edge to another, a Dictionary of
- * Structured Fields: {@code NeuroCache-Peer: member=2, ordered=17, origins=5}. Immutable: safe from
- * any thread.
+ * Structured Fields: {@code NeuroCache-Peer: member=2, ordered=17, origins=5}. Further members
+ * describe the visitor. Immutable: safe from any thread.
  *
  * <p>The server removes the field from requests of others ({@code ExchangeHandler.received}). So
  * wherever there is one, a peer has sent it.
@@ -19,17 +19,11 @@ import org.jspecify.annotations.Nullable;
  *     have applied them, too
  * @param originsId identifies the origins of its route; 0 for none. Objects from other origins are
  *     not accepted
- * @param isHttp whether its client used http: edges always use TLS among themselves
  * @param isPage whether the path is one of a site, even if the node itself has such a path
  * @param key proves that the request comes from an edge of the cluster
  */
 public record PeerRequestInfo(
-        int member,
-        long lastPurgeIndex,
-        long originsId,
-        boolean isHttp,
-        boolean isPage,
-        String key) {
+        int member, long lastPurgeIndex, long originsId, boolean isPage, String key) {
     /** The name of the field in requests and responses. */
     public static final String NAME = "NeuroCache-Peer";
 
@@ -51,7 +45,6 @@ public record PeerRequestInfo(
                 (int) member,
                 ordered,
                 originsId,
-                isSet(members, "http"),
                 isSet(members, "page"),
                 members.get("key") instanceof ByteSequenceItem(String base64) ? base64 : "");
     }
@@ -69,6 +62,6 @@ public record PeerRequestInfo(
     public String fieldValue() {
         String field =
                 "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + originsId;
-        return field + (isHttp ? ", http" : "") + (isPage ? ", page" : "") + ", key=:" + key + ":";
+        return field + (isPage ? ", page" : "") + ", key=:" + key + ":";
     }
 }

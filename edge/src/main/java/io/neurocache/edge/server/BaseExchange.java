@@ -8,6 +8,7 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.FinishedResponse;
 import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -61,6 +62,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
     final ServerContext serverContext;
     RequestBodyReader body;
     private final RequestHead request;
+    private final Visitor visitor;
     private final HttpVersion protocol;
     private final long requestBodyLength;
     private final EventLoop eventLoop;
@@ -82,13 +84,14 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
     BaseExchange(
             ServerContext serverContext,
             EventLoop loop,
-            HttpVersion protocol,
+            Visitor connected,
             RequestHead request,
             long bodyLength) {
         this.serverContext = serverContext;
         this.eventLoop = loop;
-        this.protocol = protocol;
+        this.protocol = connected.version();
         this.request = serverContext.handler.received(request);
+        this.visitor = serverContext.handler.identify(this.request, connected);
         this.requestBodyLength = bodyLength;
         this.body =
                 bodyLength == 0
@@ -126,6 +129,11 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
     @Override
     public final RequestHead request() {
         return request;
+    }
+
+    @Override
+    public final Visitor visitor() {
+        return visitor;
     }
 
     @Override

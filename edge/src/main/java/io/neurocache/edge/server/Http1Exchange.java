@@ -37,7 +37,11 @@ final class Http1Exchange extends BaseExchange {
         super(
                 serverContext,
                 connection.context().channel().eventLoop(),
-                protocol,
+                ServerContext.connected(
+                        connection.context().channel(),
+                        ProxyProtocol.clientAddress(connection.context().channel()),
+                        request.head(),
+                        protocol),
                 request.head(),
                 request.bodyLength());
         this.connection = connection;
@@ -82,11 +86,6 @@ final class Http1Exchange extends BaseExchange {
     @Override
     public boolean isFromOwnUser() {
         return SocketOwner.isOwnUser(connection.context().channel(), remoteAddress(), false);
-    }
-
-    @Override
-    public String certifiedHost() {
-        return ServerNameHandler.certifiedHost(connection.context().channel());
     }
 
     @Override

@@ -3,11 +3,11 @@ package io.neurocache.edge.server;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.FinishedResponse;
 import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.MissReason;
-import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param nanos the time since its first byte, if known
  */
 record RejectedRequest(
-        RequestHead request,
-        HttpVersion protocol,
-        InetSocketAddress remoteAddress,
-        int status,
-        long nanos)
+        RequestHead request, HttpVersion protocol, Visitor visitor, int status, long nanos)
         implements FinishedResponse {
     /** Stands for a request whose header section could not be read. */
     static final RequestHead UNKNOWN = new RequestHead("", "", "", "", Fields.EMPTY);

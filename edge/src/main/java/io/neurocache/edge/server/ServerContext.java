@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import java.net.InetSocketAddress;
@@ -99,6 +100,17 @@ final class ServerContext {
         return true;
     }
 
+    /** Returns the other end of a connection as the visitor of a request. */
+    static Visitor connected(
+            Channel connection,
+            InetSocketAddress remoteAddress,
+            RequestHead request,
+            HttpVersion protocol) {
+        String certified = ServerNameHandler.certifiedHost(connection);
+        return new Visitor(
+                remoteAddress.getAddress(), List.of(), request.scheme(), protocol, certified);
+    }
+
     /**
      * Passes a request that does not reach the handler to the response listener.
      *
@@ -111,9 +123,12 @@ final class ServerContext {
             InetSocketAddress remoteAddress,
             int status,
             long nanos) {
+        RequestHead known = handler.received(request);
+        Visitor connected =
+                new Visitor(remoteAddress.getAddress(), List.of(), known.scheme(), protocol, "");
+        Visitor visitor = handler.identify(known, connected);
         options.responses()
-                .responseEnded(
-                        new RejectedRequest(request, protocol, remoteAddress, status, nanos));
+                .responseEnded(new RejectedRequest(known, protocol, visitor, status, nanos));
     }
 
     /** Returns whether connections should close after their current requests. */

@@ -35,7 +35,13 @@ final class StreamExchange extends BaseExchange {
             long bodyLength,
             InetSocketAddress remoteAddress,
             boolean secure) {
-        super(serverContext, output.channel().eventLoop(), protocol, request, bodyLength);
+        super(
+                serverContext,
+                output.channel().eventLoop(),
+                ServerContext.connected(
+                        output.channel().parent(), remoteAddress, request, protocol),
+                request,
+                bodyLength);
         this.output = output;
         this.channel = output.channel();
         this.remoteAddress = remoteAddress;
@@ -58,11 +64,6 @@ final class StreamExchange extends BaseExchange {
     public boolean isFromOwnUser() {
         boolean isUdp = protocol() == HttpVersion.HTTP_3;
         return SocketOwner.isOwnUser(channel.parent(), remoteAddress, isUdp);
-    }
-
-    @Override
-    public String certifiedHost() {
-        return ServerNameHandler.certifiedHost(channel.parent());
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class PeerSet {
     private final int self;
     private final List<Peer> others;
     private final Set<KeyFingerprint> keys;
+    private final long clusterId;
 
     /**
      * A peer.
@@ -55,9 +56,23 @@ public final class PeerSet {
      * @param keys those of all edges that may send requests, which includes drained ones
      */
     public PeerSet(int self, List<Peer> others, Set<KeyFingerprint> keys) {
+        this(self, others, keys, 0);
+    }
+
+    private PeerSet(int self, List<Peer> others, Set<KeyFingerprint> keys, long clusterId) {
         this.self = self;
+        this.clusterId = clusterId;
         this.others = others.stream().filter(peer -> peer.member() != self).toList();
         this.keys = Set.copyOf(keys);
+    }
+
+    /** Returns a copy with the ID that all edges of the cluster share; 0 if it is unknown. */
+    public PeerSet withClusterId(long id) {
+        return new PeerSet(self, others, keys, id);
+    }
+
+    long clusterId() {
+        return clusterId;
     }
 
     /** Returns whether a key identifies an edge of the cluster. */

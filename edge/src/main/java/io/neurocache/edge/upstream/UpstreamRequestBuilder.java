@@ -12,9 +12,8 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Conditional;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +26,24 @@ import org.jspecify.annotations.Nullable;
 public final class UpstreamRequestBuilder {
     private static final String RANGE = "Range";
 
-    /** Identifies this process in Via, to detect loops. */
-    private final String pseudonym =
-            "neurocache-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    private final Supplier<String> pseudonym;
 
-    /** Creates a builder with a pseudonym of its own. */
-    public UpstreamRequestBuilder() {}
+    /**
+     * Creates a builder.
+     *
+     * @param pseudonym returns the name of the cluster in Via, by which it detects loops
+     */
+    public UpstreamRequestBuilder(Supplier<String> pseudonym) {
+        this.pseudonym = pseudonym;
+    }
 
-    /** Returns whether a request has passed through this process before (RFC 9110 §7.6.3). */
+    /** Returns whether a request has passed through this cluster before (RFC 9110 §7.6.3). */
     public boolean hasLooped(RequestHead request) {
         if (!request.fields().contains("Via")) {
             return false;
         }
         for (String entry : Tokens.list(request.fields(), "Via")) {
-            if (entry.contains(pseudonym)) {
+            if (entry.contains(pseudonym.get())) {
                 return true;
             }
         }
@@ -54,7 +57,7 @@ public final class UpstreamRequestBuilder {
      * @param stored a response to validate, or null
      */
     public RequestHead shared(ClientRequest client, @Nullable ResponseHead stored) {
-        Fields kept = UpstreamFields.forSharedResponse(client.head().fields());
+        Fields kept = asInHttp3(UpstreamFields.forSharedResponse(client.head().fields()));
         String key = client.key();
         RequestHead whole =
                 CacheKey.isPage(key)
@@ -67,7 +70,20 @@ public final class UpstreamRequestBuilder {
     }
 
     /**
+     * Returns fields as they are after a peer has received them, so that the origin cannot tell who
+     * fetches: with names in lower case, and the cookies in one line at the end.
+     */
+    private static Fields asInHttp3(Fields fields) {
+        Fields.Builder lower = Fields.builder(fields.count());
+        fields.forEach((name, value) -> lower.add(Tokens.lower(name), value));
+        List<String> cookies = fields.all("cookie");
+        return (cookies.isEmpty() ? lower : lower.set("cookie", String.join("; ", cookies)))
+                .build();
+    }
+
+    /**
      * Builds the same request for peers, with the site and path under which they find the object.
+     * The edge that calls the origin adds the cluster to Via, so that it is there once.
      *
      * @param toOrigin the result of {@link #shared}
      * @return null if the client named no site, or if peers could not check whether it may have the
@@ -80,6 +96,9 @@ public final class UpstreamRequestBuilder {
                 || (route != null && route.options().access().isRestricted())) {
             return null;
         }
+        Fields.Builder fields = toOrigin.fields().toBuilder().remove("Via");
+        request.fields().all("Via").forEach(line -> fields.add("Via", line));
+        fields.set(PeerRequestInfo.NAME, client.visitor().toPeer());
         String key = client.key();
         return CacheKey.isPage(key)
                 ? new RequestHead(
@@ -87,13 +106,13 @@ public final class UpstreamRequestBuilder {
                         CacheKey.scheme(key),
                         CacheKey.authority(key),
                         CacheKey.target(key),
-                        toOrigin.fields())
+                        fields.build())
                 : new RequestHead(
                         "GET",
                         request.scheme(),
                         request.authority(),
                         request.target(),
-                        toOrigin.fields());
+                        fields.build());
     }
 
     /** Builds a request that bypasses the cache, including preconditions and ranges. */
@@ -112,7 +131,7 @@ public final class UpstreamRequestBuilder {
 
     private RequestHead toOrigin(
             ClientRequest client, String method, String site, String target, Fields kept) {
-        String via = client.version().number() + " " + pseudonym;
+        String via = client.visitor().version().number() + " " + pseudonym.get();
         Fields.Builder fields =
                 kept.toBuilder()
                         .remove("Host")
@@ -120,13 +139,14 @@ public final class UpstreamRequestBuilder {
                         .remove("Content-Length")
                         .remove(PeerRequestInfo.NAME)
                         .set("Via", appended(kept, "Via", via));
-        if (!client.addresses().isEmpty()) {
-            fields.add("X-Forwarded-For", client.addresses());
+        String addresses = client.visitor().forwardedFor();
+        if (!addresses.isEmpty()) {
+            fields.add("X-Forwarded-For", addresses);
         }
         Route route = client.route();
         RouteOptions options = route == null ? RouteOptions.NONE : route.options();
         UrlChange rewrite = options.rewrite();
-        String scheme = client.head().scheme();
+        String scheme = client.visitor().scheme();
         String authority = "";
         if (CacheKey.isPage(client.key())) {
             scheme = CacheKey.scheme(client.key());
@@ -157,7 +177,7 @@ public final class UpstreamRequestBuilder {
      */
     static RequestHead toPeer(RequestHead toPeers, PeerRequestInfo info, boolean mayFetch) {
         Fields.Builder fields = toPeers.fields().toBuilder();
-        fields.set(PeerRequestInfo.NAME, info.fieldValue());
+        fields.add(PeerRequestInfo.NAME, info.fieldValue());
         if (!mayFetch) {
             fields.set("Cache-Control", "only-if-cached");
         }

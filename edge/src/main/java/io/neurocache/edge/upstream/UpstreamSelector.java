@@ -23,9 +23,11 @@ import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,10 @@ public final class UpstreamSelector {
     private static final long MAX_HELD_BYTES = 32L << 20;
 
     private final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
+
+    /** Stands for the ID of the cluster while that is unknown. */
+    private final int ownId = ThreadLocalRandom.current().nextInt();
+
     private final OriginClient origins;
     private final PeerClient peers;
     private final ObjectCatalog objects;
@@ -78,15 +84,30 @@ public final class UpstreamSelector {
         ownKey = next;
     }
 
-    /** Returns a request without the field of peers, unless one of them has sent it. */
+    /**
+     * Returns a request without the field of peers, unless one of them has sent it. A request with
+     * an unknown key may come from an edge that has just joined. It only gets what is stored: the
+     * origin would take that edge for the visitor.
+     */
     public RequestHead received(RequestHead request) {
         if (!request.fields().contains(PeerRequestInfo.NAME)) {
             return request;
         }
         PeerRequestInfo info = PeerRequestInfo.of(request.fields());
-        return info != null && peerSet.accepts(new PeerKey(info.key()))
-                ? request
-                : PeerRequestInfo.removeFrom(request);
+        if (info == null || info.key().isEmpty()) {
+            return PeerRequestInfo.removeFrom(request);
+        }
+        if (peerSet.accepts(new PeerKey(info.key()))) {
+            return request;
+        }
+        Fields.Builder fields = request.fields().toBuilder().remove(PeerRequestInfo.NAME);
+        return request.withFields(fields.set("Cache-Control", "only-if-cached").build());
+    }
+
+    /** Returns the name of the cluster in Via. It is the same on all edges. */
+    public String pseudonym() {
+        long id = peerSet.clusterId();
+        return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));
     }
 
     /** Returns the id of this edge. */
@@ -166,7 +187,6 @@ public final class UpstreamSelector {
                             edges.self(),
                             cluster.lastPurgeIndex(),
                             fetchRequest.originsId(),
-                            toPeers.scheme().equals("http"),
                             CacheKey.isPage(fetchRequest.key()),
                             ownKey.text());
             candidates.forEach((peer, mayFetch) ->

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Route;
@@ -69,7 +70,7 @@ class PeersIT {
             peers.add(new PeerSet.Peer(member, edge(member).peerAddress()));
         }
         for (int member = 1; member <= EDGES; member++) {
-            edge(member).edge().replacePeers(new PeerSet(member, peers));
+            edge(member).edge().replacePeers(new PeerSet(member, peers).withClusterId(7));
         }
     }
 
@@ -162,6 +163,60 @@ class PeersIT {
     private static long failedPeerCalls(EdgeRig rig) {
         EdgeCounters counters = rig.edge().counters();
         return counters.peerCalls.sum() - counters.peerFills.sum();
+    }
+
+    @Test
+    void anOriginCannotTellThreeEdgesFromOne() throws Exception {
+        Routes behindProxy =
+                new Routes(List.of(route(origin)), List.of(AddressRange.parse("127.0.0.1")));
+        for (EdgeRig rig : rigs) {
+            rig.edge().replaceRoutes(behindProxy);
+        }
+        String[] fields = {
+            "X-Forwarded-For: 198.51.100.1, 192.0.2.1",
+            "X-Forwarded-Proto: https",
+            "Via: 1.1 balancer",
+            "CDN-Loop: example.com",
+            "Accept-Encoding: gzip",
+            "Cookie: a=1",
+            "Cookie: b=2",
+            "Accept: text/html"
+        };
+        for (int page = 0; page < 30; page++) {
+            edge(1 + page % EDGES).ask("GET", "example.com", "/site/" + page, fields);
+        }
+        assertTrue(rigs.stream().anyMatch(rig -> rig.edge().counters().peerFills.sum() > 0));
+        edge(1).edge().replacePeers(PeerSet.ALONE.withClusterId(7));
+        edge(1).ask("GET", "example.com", "/site/alone", fields);
+
+        Conversation.Request alone = origin.requests().getLast();
+        assertEquals("192.0.2.1, 127.0.0.1", alone.field("X-Forwarded-For"));
+        origin.requests().forEach(request -> assertEquals(alone.fields(), request.fields()));
+    }
+
+    @Test
+    void aRequestThatReturnsToAnotherEdgeIsALoop() throws Exception {
+        edge(1).ask("GET", "example.com", "/site/a");
+        String via = "Via: " + origin.requests().getFirst().field("Via");
+        for (EdgeRig rig : rigs) {
+            String response = rig.ask("GET", "example.com", "/site/b", via);
+            assertTrue(response.startsWith("HTTP/1.1 508"), response);
+        }
+    }
+
+    @Test
+    void anUnknownEdgeDoesNotReachTheOriginAsAVisitor() throws Exception {
+        String unknown = "NeuroCache-Peer: member=9, ordered=0, origins=1, key=:a2V5:";
+        String response = edge(1).ask("GET", "example.com", "/site/a", unknown);
+        assertTrue(response.startsWith("HTTP/1.1 504"), response);
+        assertEquals(List.of(), origin.requests());
+    }
+
+    @Test
+    void onlyPeersMayNameTheVisitor() throws Exception {
+        String forged = "NeuroCache-Peer: member=2, ordered=0, origins=1, for=\"192.0.2.1\"";
+        edge(1).ask("GET", "example.com", "/site/a", forged);
+        assertEquals("127.0.0.1", origin.requests().getFirst().field("X-Forwarded-For"));
     }
 
     @Test

@@ -209,7 +209,7 @@ public final class EdgeRig implements AutoCloseable {
         edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint())));
         return PeerRequestInfo.NAME
                 + ": "
-                + new PeerRequestInfo(2, 0, originsId, true, true, key.text()).fieldValue();
+                + new PeerRequestInfo(2, 0, originsId, true, key.text()).fieldValue();
     }
 
     public Edge edge() {

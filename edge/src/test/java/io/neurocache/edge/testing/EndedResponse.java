@@ -3,18 +3,20 @@ package io.neurocache.edge.testing;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.FinishedResponse;
 import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.MissReason;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A response as the edge reports it to a listener. */
 public record EndedResponse(
         RequestHead request,
         HttpVersion protocol,
-        InetSocketAddress remoteAddress,
+        Visitor visitor,
         int status,
         long bodyBytes,
         long firstByteNanos,
@@ -30,7 +32,12 @@ public record EndedResponse(
         return new EndedResponse(
                 request,
                 HttpVersion.HTTP_2,
-                new InetSocketAddress("192.0.2.1", 50_000),
+                new Visitor(
+                        InetAddress.ofLiteral("192.0.2.1"),
+                        List.of(),
+                        "https",
+                        HttpVersion.HTTP_2,
+                        ""),
                 200,
                 2326,
                 2_000_000,
@@ -55,7 +62,7 @@ public record EndedResponse(
         return new EndedResponse(
                 hit.request,
                 hit.protocol,
-                hit.remoteAddress,
+                hit.visitor,
                 status,
                 hit.bodyBytes,
                 hit.firstByteNanos,

@@ -61,7 +61,7 @@ class TrafficRecorderTest {
     void requestsOfOperatorsAndOtherEdgesAreNotCounted() {
         recorder.responseEnded(EndedResponse.of(ResponseOutcome.OPERATOR, 200, null));
         recorder.responseEnded(EndedResponse.of(ResponseOutcome.TO_PEER, 200, null));
-        String peer = new PeerRequestInfo(2, 0, 0, false, false, "").fieldValue();
+        String peer = new PeerRequestInfo(2, 0, 0, false, "").fieldValue();
         RequestHead request =
                 new RequestHead("GET", "https", "", "/", Fields.of(PeerRequestInfo.NAME, peer));
         recorder.responseEnded(EndedResponse.to(request, ResponseOutcome.LOCAL));

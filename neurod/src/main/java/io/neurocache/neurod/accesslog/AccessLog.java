@@ -1,8 +1,6 @@
 package io.neurocache.neurod.accesslog;
 
 import io.netty.util.concurrent.FastThreadLocal;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.ClientIdentity;
 import io.neurocache.edge.exchange.FinishedResponse;
 import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.exchange.ResponseOutcome;
@@ -55,7 +53,6 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
     /** Used by the writer only, and by the constructor before. */
     private LogFile file;
 
-    private volatile Routes routes = Routes.NONE;
     private volatile boolean hasLines;
     private volatile boolean isFull;
     private volatile boolean mustReopen;
@@ -103,11 +100,6 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         writer.start();
     }
 
-    /** Uses other trusted proxies to find the addresses of clients. */
-    public void replaceRoutes(Routes next) {
-        routes = next;
-    }
-
     /** Opens the file again soon, because a program such as logrotate may have renamed it. */
     public void reopen() {
         mustReopen = true;
@@ -129,12 +121,7 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         Lines lines = ofEventLoop.get();
         LineBuffer buffer = lines.takeOrCreate();
         if (buffer.length() < MAX_BYTES) {
-            format.append(
-                    buffer,
-                    response,
-                    ClientIdentity.address(
-                            response.request(), response.remoteAddress().getAddress(), routes),
-                    clock.millis());
+            format.append(buffer, response, clock.millis());
         } else {
             dropped.increment();
         }

@@ -8,7 +8,6 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.neurod.accesslog.LineBuffer.Escaping;
 import io.neurocache.neurod.config.AccessLogSettings;
-import java.net.InetAddress;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
@@ -21,11 +20,12 @@ enum LineFormat {
     /** One JSON object; all fields are always present and in the same order. */
     JSON {
         @Override
-        void append(LineBuffer to, FinishedResponse response, InetAddress client, long millis) {
+        void append(LineBuffer to, FinishedResponse response, long millis) {
             RequestHead request = response.request();
             Route route = response.route();
             to.add("{\"ts\":\"").addTime(millis, ISO).add(".").add(Math.floorMod(millis, 1000L), 3);
-            to.add("Z\",\"client_ip\":\"").add(NetUtil.toAddressString(client));
+            to.add("Z\",\"client_ip\":\"")
+                    .add(NetUtil.toAddressString(response.visitor().address()));
             text(to.add("\",\"method\":\""), request.method(), Escaping.JSON);
             text(to.add("\",\"host\":\""), request.authority(), Escaping.JSON);
             uri(to.add("\",\"uri\":\""), request.target(), Escaping.JSON);
@@ -49,9 +49,11 @@ enum LineFormat {
     /** The combined log format. */
     COMBINED {
         @Override
-        void append(LineBuffer to, FinishedResponse response, InetAddress client, long millis) {
+        void append(LineBuffer to, FinishedResponse response, long millis) {
             RequestHead request = response.request();
-            to.add(NetUtil.toAddressString(client)).add(" - - [").addTime(millis, CLF);
+            to.add(NetUtil.toAddressString(response.visitor().address()))
+                    .add(" - - [")
+                    .addTime(millis, CLF);
             text(to.add("] \""), orDash(request.method()), Escaping.HEX);
             uri(to.add(" "), orDash(request.target()), Escaping.HEX);
             to.add(" ").add(protocol(response.protocol()));
@@ -95,10 +97,9 @@ enum LineFormat {
     /**
      * Appends a line.
      *
-     * @param client the address of the client
      * @param millis the time at the end of the response, since the epoch
      */
-    abstract void append(LineBuffer to, FinishedResponse response, InetAddress client, long millis);
+    abstract void append(LineBuffer to, FinishedResponse response, long millis);
 
     private static String protocol(HttpVersion version) {
         return switch (version) {

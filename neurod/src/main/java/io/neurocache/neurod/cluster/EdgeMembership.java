@@ -42,6 +42,7 @@ public final class EdgeMembership {
     private volatile List<KnownEdge> edges = List.of();
     private volatile @Nullable EdgeIdentity own;
     private volatile boolean isShuttingDown;
+    private volatile long clusterId;
 
     /**
      * Creates the membership of one member's edge.
@@ -101,8 +102,16 @@ public final class EdgeMembership {
         publishPeers();
     }
 
-    /** Called when the leader has replied, so that a pending announcement can be sent. */
+    /**
+     * Called when the leader has replied, so that the ID of the cluster is known and a pending
+     * announcement can be sent.
+     */
     void leaseGranted() {
+        long id = cluster.status().clusterId();
+        if (id != clusterId) {
+            clusterId = id;
+            publishPeers();
+        }
         announce();
     }
 
@@ -136,7 +145,7 @@ public final class EdgeMembership {
                 }
             }
         }
-        peers.accept(new PeerSet(member, others, keys));
+        peers.accept(new PeerSet(member, others, keys).withClusterId(clusterId));
     }
 
     private static @Nullable PeerAddress address(EdgeIdentity edge) {

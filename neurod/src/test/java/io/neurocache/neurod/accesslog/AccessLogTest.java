@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -66,18 +64,16 @@ class AccessLogTest {
     }
 
     @Test
-    void namesTheClientOfATrustedProxyAndOmitsOtherNodes() throws IOException {
+    void namesTheVisitorAndOmitsOtherNodes() throws IOException {
         RequestHead request =
                 new RequestHead(
                         "GET", "http", "a", "/", Fields.of("X-Forwarded-For", "198.51.100.7"));
         try (AccessLog log = open(Format.COMBINED)) {
             log.responseEnded(EndedResponse.to(request, ResponseOutcome.TO_PEER));
             log.responseEnded(EndedResponse.to(request, ResponseOutcome.MISS));
-            log.replaceRoutes(new Routes(List.of(), List.of(AddressRange.parse("192.0.2.0/24"))));
-            log.responseEnded(EndedResponse.to(request, ResponseOutcome.MISS));
         }
         assertEquals(
-                List.of("192.0.2.1", "198.51.100.7"),
+                List.of("192.0.2.1"),
                 Files.readAllLines(file()).stream().map(line -> line.split(" ", 2)[0]).toList());
     }
 

@@ -49,7 +49,7 @@ class LineFormatProperties {
                         new RequestHead("GET", "http", "a", path, Fields.of("User-Agent", agent)),
                         ResponseOutcome.MISS);
         LineBuffer buffer = new LineBuffer();
-        format.append(buffer, response, response.remoteAddress().getAddress(), 0);
+        format.append(buffer, response, 0);
         return new String(buffer.toBytes(), StandardCharsets.US_ASCII);
     }
 }

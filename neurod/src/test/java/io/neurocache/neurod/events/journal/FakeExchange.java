@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -14,6 +15,7 @@ import io.neurocache.edge.http.ResponseHead;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -122,6 +124,12 @@ final class FakeExchange implements Exchange {
     @Override
     public HttpVersion protocol() {
         return HttpVersion.HTTP_1_1;
+    }
+
+    @Override
+    public Visitor visitor() {
+        return new Visitor(
+                remoteAddress().getAddress(), List.of(), request().scheme(), protocol(), "");
     }
 
     @Override
