@@ -88,19 +88,10 @@ public final class ObserverNotifier {
         }
     }
 
-    private void record(
-            CacheRequest cacheRequest,
-            int status,
-            Storability.@Nullable Reason reason,
-            Fields fields,
-            String upstream,
-            long sinceNanos,
-            boolean isTypical) {
-        long millis = microsSince(sinceNanos) / 1_000;
-        history.responded(
-                cacheRequest.key(),
-                new OriginResponse(clock.millis(), status, millis, upstream, reason, fields),
-                isTypical);
+    /** Returns the times of a response that has just arrived. */
+    private ResponseTimes times(long sinceNanos) {
+        long now = clock.millis();
+        return new ResponseTimes(now - microsSince(sinceNanos) / 1_000, now);
     }
 
     /** Reports a response from a fill. */
@@ -118,13 +109,16 @@ public final class ObserverNotifier {
         }
         if (result.status() instanceof CacheStatus.Forwarded forwarded
                 && forwarded.collapsing() == CacheStatus.Collapsing.ALONE) {
-            record(
-                    cacheRequest,
-                    forwarded.status(),
-                    null,
-                    Fields.EMPTY,
-                    result.source().address(),
-                    result.startNanos(),
+            long millis = microsSince(result.startNanos()) / 1_000;
+            history.responded(
+                    cacheRequest.key(),
+                    new OriginResponse(
+                            clock.millis(),
+                            forwarded.status(),
+                            millis,
+                            result.source().address(),
+                            null,
+                            Fields.EMPTY),
                     true);
         }
         notifyFetched(
@@ -186,13 +180,10 @@ public final class ObserverNotifier {
         Storability.Reason known =
                 reason == null ? reasonOf(exchange, cacheRequest, response) : reason;
         if (known != null) {
-            record(
-                    cacheRequest,
-                    status,
-                    known,
-                    OriginResponse.shown(response),
-                    upstream,
-                    sinceNanos,
+            Fields request = cacheRequest.head().fields();
+            history.responded(
+                    cacheRequest.key(),
+                    OriginResponse.notStored(times(sinceNanos), upstream, known, request, response),
                     isTypical(cacheRequest, known));
         }
         if (isObserved(exchange, cacheRequest, status)) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.explain;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param upstream the address of the origin or edge that sent it
  * @param reason why it is not stored; null if it may be
  * @param fields those that affect caching, shortened; empty if it may be stored
+ * @param requestField the name of the request's field that is the reason, shortened; may be empty
  */
 public record OriginResponse(
         long timeMillis,
@@ -23,7 +25,8 @@ public record OriginResponse(
         long tookMillis,
         String upstream,
         Storability.@Nullable Reason reason,
-        Fields fields) {
+        Fields fields,
+        String requestField) {
     /** A duration that is unknown. */
     public static final long UNKNOWN = -1;
 
@@ -40,6 +43,34 @@ public record OriginResponse(
                     "Content-Length");
 
     private static final int MAX_VALUE_CHARS = 80;
+
+    /** Creates one for which no field of the request decided. */
+    public OriginResponse(
+            long timeMillis,
+            int status,
+            long tookMillis,
+            String upstream,
+            Storability.@Nullable Reason reason,
+            Fields fields) {
+        this(timeMillis, status, tookMillis, upstream, reason, fields, "");
+    }
+
+    /** Creates one for a response that is not stored. */
+    public static OriginResponse notStored(
+            ResponseTimes times,
+            String upstream,
+            Storability.Reason reason,
+            Fields request,
+            ResponseHead head) {
+        return new OriginResponse(
+                times.responseTimeMillis(),
+                head.status(),
+                times.responseTimeMillis() - times.requestTimeMillis(),
+                upstream,
+                reason,
+                shown(head),
+                cut(Storability.requestField(reason, request, head.fields())));
+    }
 
     /**
      * Returns the fields that affect caching. Values are shortened, and those of cookies hidden.

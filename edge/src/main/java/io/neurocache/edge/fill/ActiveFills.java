@@ -15,6 +15,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.ResponseStore;
@@ -81,17 +82,17 @@ public final class ActiveFills {
 
         /** Records a response that is not stored, although the client gets only a part of it. */
         void recordWhole(
-                String key,
+                FillRequest request,
                 ResponseHead head,
                 Storability.Reason reason,
                 String upstream,
                 long startMillis) {
-            long now = clock.millis();
-            long took = Math.max(0, now - startMillis);
-            Fields shown = OriginResponse.shown(head);
+            ResponseTimes times =
+                    new ResponseTimes(startMillis, Math.max(startMillis, clock.millis()));
+            Fields fields = request.head().fields();
             history.responded(
-                    key,
-                    new OriginResponse(now, head.status(), took, upstream, reason, shown),
+                    request.key(),
+                    OriginResponse.notStored(times, upstream, reason, fields, head),
                     true);
         }
 

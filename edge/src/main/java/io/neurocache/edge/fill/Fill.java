@@ -445,7 +445,7 @@ final class Fill implements OriginListener {
                 && Conditional.mayGetPartialResponse(request.head().fields())) {
             // The upstream request was for the whole object; the origin must evaluate the original.
             // Its response to that does not say why the object is not stored.
-            shared.recordWhole(request.key(), head, reason, running.upstream(), startMillis);
+            shared.recordWhole(request, head, reason, running.upstream(), startMillis);
             close(initiator::forward);
         } else {
             OriginListener client =

@@ -6,11 +6,13 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.CacheObserver.ResponseKind;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Freshening;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.SelectedResponse;
@@ -88,34 +90,48 @@ final class Validation implements AutoCloseable {
         shared.counters().revalidated.increment();
         return switch (Freshening.notModified(
                 request.head(), stored, notModified, responseTimes, request.storePolicy())) {
-            case Freshening.Updated(ResponseHead updated, Freshness freshness) ->
-                    freshen(updated, freshness);
+            case Freshening.Updated(ResponseHead updated, Freshness freshness) -> {
+                VaryKey vary = vary(updated);
+                if (vary(stored).names().containsAll(vary.names())) {
+                    yield freshen(updated, freshness, vary);
+                }
+                // It depends on a field that does not select it, such as a new permission for
+                // Origin.
+                slab().remove(stale.handle());
+                yield withNewHead(encode(updated, freshness), null);
+            }
             case Freshening.ServeOnce(
                             ResponseHead updated,
                             Freshness freshness,
                             Storability.Reason _) ->
-                    withNewHead(encode(updated, freshness), false);
+                    withNewHead(encode(updated, freshness), null);
         };
     }
 
+    /** Returns the values of this fill's request that select a response. */
+    private VaryKey vary(ResponseHead response) {
+        Fields fields = request.head().fields();
+        return VaryKey.of(CompressionRules.selecting(response.fields(), fields), fields);
+    }
+
     /** Stores the freshened head, unless a purge has covered the response. */
-    private Validated freshen(ResponseHead updated, Freshness freshness) {
+    private Validated freshen(ResponseHead updated, Freshness freshness, VaryKey vary) {
         byte[] meta = encode(updated, freshness);
         purgeGuard.setTags(StoredHead.of(meta).tags());
         long renewed = shared.variants().renew(stale.handle(), meta, request.key(), purgeGuard);
         if (renewed == Slab.NONE) {
             // Purged, replaced or no space. The response is still valid for the waiting requests.
-            return withNewHead(meta, true);
+            return withNewHead(meta, vary);
         }
         shared.recent().record(slab().sequence(renewed), number);
-        return new Validated(renewed, meta, true, true);
+        return new Validated(renewed, meta, true, vary);
     }
 
     /** Returns the stored body with a head that is not stored. */
-    private Validated withNewHead(byte[] meta, boolean isShareable) {
+    private Validated withNewHead(byte[] meta, @Nullable VaryKey vary) {
         purgeGuard.setTags(StoredHead.of(meta).tags());
         slab().retain(stale.handle());
-        return new Validated(stale.handle(), meta, false, isShareable);
+        return new Validated(stale.handle(), meta, false, vary);
     }
 
     private byte[] encode(ResponseHead head, Freshness freshness) {
@@ -160,26 +176,28 @@ final class Validation implements AutoCloseable {
         private final long handle;
         private final byte[] meta;
         private final boolean isStored;
-        private final boolean isShareable;
+        private final @Nullable VaryKey vary;
 
         /**
          * Takes over a reference.
          *
          * @param meta its new head, encoded
          * @param isStored whether that head is in the slab
-         * @param isShareable whether joined requests may get it
+         * @param vary which joined requests may get it; null if none may
          */
-        private Validated(long handle, byte[] meta, boolean isStored, boolean isShareable) {
+        private Validated(long handle, byte[] meta, boolean isStored, @Nullable VaryKey vary) {
             this.handle = handle;
             this.meta = meta;
             this.isStored = isStored;
-            this.isShareable = isShareable;
+            this.vary = vary;
         }
 
         /** Returns whether a joined request with these fields may get it. */
         boolean isServableTo(Fields joined) {
             Freshness freshness = StoredHead.of(meta).freshness().forRequest(joined);
-            return isShareable && freshness.isServable(shared.clock().millis());
+            return vary != null
+                    && vary.matches(joined)
+                    && freshness.isServable(shared.clock().millis());
         }
 
         /**

@@ -9,19 +9,12 @@ import java.util.Set;
  */
 public final class HopByHop {
 
-    private static final Set<String> NAMES =
-            Set.of(
-                    "connection",
-                    "http2-settings",
-                    "keep-alive",
-                    "proxy-authenticate",
-                    "proxy-authentication-info",
-                    "proxy-authorization",
-                    "proxy-connection",
-                    "te",
-                    "trailer",
-                    "transfer-encoding",
-                    "upgrade");
+    private static final FieldNames NAMES =
+            FieldNames.of(
+                    """
+                    Connection HTTP2-Settings Keep-Alive Proxy-Authenticate Proxy-Authentication-Info
+                    Proxy-Authorization Proxy-Connection TE Trailer Transfer-Encoding Upgrade
+                    """);
 
     /** Removing these would change the message, so Connection cannot list them. */
     private static final Set<String> FRAMING = Set.of("content-length", "host");
@@ -30,7 +23,7 @@ public final class HopByHop {
 
     /** Returns whether a field is always hop-by-hop, whether or not Connection lists it. */
     public static boolean isHopByHop(String name) {
-        return NAMES.contains(Tokens.lower(name));
+        return NAMES.contains(name);
     }
 
     /**

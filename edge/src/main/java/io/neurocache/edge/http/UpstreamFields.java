@@ -1,15 +1,18 @@
 package io.neurocache.edge.http;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which fields of a client request are forwarded to an origin. A client must not be able to
- * influence what others get: each field is set by the edge, selects the stored response, or is
- * removed. docs/reference/http.md lists them with reasons. Stateless: safe from any thread.
+ * influence what others get. So a request whose response may be shared has one normalized form: the
+ * origin gets it ({@link #forSharedResponse}), and variants are selected by its values, byte for
+ * byte ({@link #sharedValue}). docs/reference/http.md lists the fields with reasons. Stateless:
+ * safe from any thread.
  */
 public final class UpstreamFields {
     /**
@@ -21,69 +24,41 @@ public final class UpstreamFields {
      * Fields in which a proxy tells an application what was requested, how and by whom.
      * Applications trust them without listing them in Vary. Here the edge is that proxy.
      */
-    private static final Set<String> CLAIMS =
-            Set.of(
-                    "client-ip",
-                    "forwarded",
-                    "front-end-https",
-                    "proxy",
-                    "proxy-client-ip",
-                    "remote-user",
-                    "surrogate-capability",
-                    "true-client-ip",
-                    "wl-proxy-client-ip",
-                    "x-client-ip",
-                    "x-cluster-client-ip",
-                    "x-host",
-                    "x-originating-ip",
-                    "x-proxyuser-ip",
-                    "x-real-ip",
-                    "x-remote-addr",
-                    "x-remote-ip",
-                    "x-remote-user",
-                    "x-scheme",
-                    "x-url-scheme");
-
-    private static final List<String> CLAIM_PREFIXES =
-            List.of(
-                    "cf-",
-                    "cloudfront-",
-                    "fastly-",
-                    "ssl-client-",
-                    "x-client-cert",
-                    "x-forwarded",
-                    "x-http-host-",
-                    "x-original-",
-                    "x-override-",
-                    "x-rewrite-",
-                    "x-ssl-");
+    private static final FieldNames CLAIMS =
+            FieldNames.of(
+                    """
+                    Client-IP Forwarded Front-End-Https Proxy Proxy-Client-IP Remote-User
+                    Surrogate-Capability True-Client-IP WL-Proxy-Client-IP X-Client-IP
+                    X-Cluster-Client-IP X-Host X-Originating-IP X-ProxyUser-IP X-Real-IP
+                    X-Remote-Addr X-Remote-IP X-Remote-User X-Scheme X-Url-Scheme
+                    CF-* CloudFront-* Fastly-* SSL-Client-* X-Client-Cert* X-Forwarded* X-HTTP-Host-*
+                    X-Original-* X-Override-* X-Rewrite-* X-SSL-*
+                    """);
 
     /**
-     * Fields that turn a GET into another method. The response to such a request must not be
-     * shared.
+     * Fields that make a request more than a GET of the whole object: they turn it into another
+     * method, describe a body, or are evaluated by the edge itself.
      */
-    private static final Set<String> METHODS =
-            Set.of("x-http-method", "x-http-method-override", "x-method-override");
+    private static final FieldNames NOT_SHARED =
+            FieldNames.of(
+                    """
+                    X-HTTP-Method X-HTTP-Method-Override X-Method-Override
+                    Content-* Digest Repr-Digest Expect
+                    If-Match If-None-Match If-Modified-Since If-Unmodified-Since If-Range Range
+                    Host
+                    """
+                            + PeerRequestInfo.NAME);
 
     /**
      * Fields for which applications respond with part of a page, or with data of one API key, often
-     * without listing them in Vary.
+     * with a lifetime and without listing them in Vary.
      */
-    private static final Set<String> SELECTORS =
-            Set.of(
-                    "api-key",
-                    "apikey",
-                    "rsc",
-                    "turbo-frame",
-                    "x-access-token",
-                    "x-api-key",
-                    "x-auth-token",
-                    "x-inertia",
-                    "x-nextjs-data",
-                    "x-pjax",
-                    "x-requested-with");
-
-    private static final List<String> SELECTOR_PREFIXES = List.of("hx-", "next-router-");
+    private static final FieldNames SELECTORS =
+            FieldNames.of(
+                    """
+                    HX-* Next-Router-* RSC Turbo-Frame X-Inertia X-Nextjs-Data X-PJAX
+                    X-Requested-With API-Key APIKey X-Access-Token X-API-Key X-Auth-Token
+                    """);
 
     private UpstreamFields() {}
 
@@ -92,46 +67,23 @@ public final class UpstreamFields {
      * like such a field to some applications.
      */
     public static boolean isProxyField(String name) {
-        return isAmong(nameInCgi(name), CLAIMS, CLAIM_PREFIXES);
-    }
-
-    private static boolean isAmong(String lower, Set<String> names, List<String> prefixes) {
-        return names.contains(lower) || prefixes.stream().anyMatch(lower::startsWith);
+        return CLAIMS.contains(name);
     }
 
     /**
-     * Returns the name that represents all names with the same letters and digits, in lower case.
-     * CGI, WSGI and PHP cannot distinguish them: both {@code X-Real-IP} and {@code X_Real_IP} are
-     * the variable {@code HTTP_X_REAL_IP}.
-     */
-    private static String nameInCgi(String name) {
-        char[] chars = name.toLowerCase(Locale.ROOT).toCharArray();
-        for (int i = 0; i < chars.length; i++) {
-            boolean isKept = (chars[i] >= 'a' && chars[i] <= 'z') || Character.isDigit(chars[i]);
-            chars[i] = isKept ? chars[i] : '-';
-        }
-        return new String(chars);
-    }
-
-    /** Returns whether a name consists of letters, digits and hyphens, as almost all do. */
-    private static boolean isPlain(String name) {
-        return nameInCgi(name).equalsIgnoreCase(name);
-    }
-
-    /**
-     * Returns whether the response to a request may be shared with other clients: Vary lists every
-     * field of the request that applications are known to select responses by.
+     * Returns the name of a field that applications are known to select responses by, and that Vary
+     * does not list. The response must not be shared then. Null if the request has none.
      *
      * @param vary the names in Vary, in lower case
      */
-    public static boolean isShareable(Fields request, Set<String> vary) {
+    public static @Nullable String unlistedSelector(Fields request, Set<String> vary) {
         for (int i = 0; i < request.count(); i++) {
-            String name = request.name(i).toLowerCase(Locale.ROOT);
-            if (isAmong(name, SELECTORS, SELECTOR_PREFIXES) && !vary.contains(name)) {
-                return false;
+            String name = request.name(i);
+            if (SELECTORS.contains(name) && isShared(name) && !vary.contains(Tokens.lower(name))) {
+                return name;
             }
         }
-        return true;
+        return null;
     }
 
     /**
@@ -142,49 +94,67 @@ public final class UpstreamFields {
      *     applications are removed
      */
     public static Fields forPassThrough(Fields client, List<String> changed) {
-        List<String> names = changed.stream().map(UpstreamFields::nameInCgi).toList();
-        Fields kept = endToEnd(client, name -> isPlain(name) || !names.contains(nameInCgi(name)));
-        return HopByHop.acceptsTrailers(client)
-                ? kept.toBuilder().add("TE", "trailers").build()
-                : kept;
+        Fields.Builder kept = Fields.builder(client.count() + 4);
+        client.forEach((name, value) -> {
+            if (isEndToEnd(name)
+                    && changed.stream().noneMatch(other -> FieldNames.areAlike(name, other))) {
+                kept.add(name, value);
+            }
+        });
+        return (HopByHop.acceptsTrailers(client) ? kept.add("TE", "trailers") : kept).build();
     }
 
-    private static Fields endToEnd(Fields client, Predicate<String> isForwarded) {
-        Fields.Builder kept = Fields.builder(client.count() + 4);
-        for (int i = 0; i < client.count(); i++) {
-            String name = client.name(i);
-            if (!HopByHop.isHopByHop(nameInCgi(name))
-                    && !isProxyField(name)
-                    && isForwarded.test(name)) {
-                kept.add(name, client.value(i));
+    private static boolean isEndToEnd(String name) {
+        return !HopByHop.isHopByHop(name) && !isProxyField(name);
+    }
+
+    /**
+     * Returns whether a field is forwarded when the response may be shared. Only plain names are:
+     * others could replace a field that selects the stored response.
+     */
+    public static boolean isShared(String name) {
+        return !NOT_SHARED.contains(name) && isEndToEnd(name) && FieldNames.isPlain(name);
+    }
+
+    /** Returns the fields to forward when the response may be shared: one line for each name. */
+    public static Fields forSharedResponse(Fields client) {
+        Map<String, Fields.Builder> byName = new LinkedHashMap<>();
+        client.forEach((name, value) ->
+                byName.computeIfAbsent(Tokens.lower(name), _ -> Fields.builder(1))
+                        .add(name, value));
+        Fields.Builder kept = Fields.builder(byName.size() + 4);
+        for (Fields.Builder each : byName.values()) {
+            Fields lines = each.build();
+            String value = sharedValue(lines, lines.name(0));
+            if (value != null) {
+                kept.add(lines.name(0), value);
             }
         }
         return kept.build();
     }
 
-    /**
-     * Returns the fields to forward when the response may be shared. Only plain names are: others
-     * could replace a field that selects the stored response.
-     */
-    public static Fields forSharedResponse(Fields client) {
-        Fields.Builder kept =
-                endToEnd(client, UpstreamFields::isPlain).toBuilder().remove("Accept-Encoding");
-        METHODS.forEach(kept::remove);
-        String codings = acceptedCodings(client);
-        return (codings.isEmpty() ? kept : kept.add("Accept-Encoding", codings)).build();
+    /** Returns the value of a field in {@link #forSharedResponse}; null if it is not there. */
+    public static @Nullable String sharedValue(Fields client, String name) {
+        if (name.equalsIgnoreCase("Accept-Encoding")) {
+            return acceptedCodings(client);
+        }
+        List<String> lines = client.all(name);
+        if (lines.isEmpty() || !isShared(name)) {
+            return null;
+        }
+        return lines.size() == 1
+                ? lines.getFirst()
+                : Tokens.trim(String.join(name.equalsIgnoreCase("Cookie") ? "; " : ", ", lines));
     }
 
-    /**
-     * Returns the accepted content codings among those that are stored separately, in a fixed
-     * order; empty if there are none.
-     */
-    public static String acceptedCodings(Fields request) {
+    /** Returns the accepted codings among those that are stored separately, in a fixed order. */
+    private static @Nullable String acceptedCodings(Fields request) {
         List<String> accepted = new ArrayList<>(CODINGS.size());
         for (String coding : CODINGS) {
             if (AcceptEncoding.weight(request, coding) > 0) {
                 accepted.add(coding);
             }
         }
-        return String.join(", ", accepted);
+        return accepted.isEmpty() ? null : String.join(", ", accepted);
     }
 }

@@ -173,24 +173,14 @@ public final class Conditional {
     }
 
     /**
-     * Returns the request that fetches a whole representation for the cache: the client's request
-     * without its preconditions and Range, which the cache evaluates itself afterwards.
-     */
-    public static RequestHead fillRequest(RequestHead client) {
-        return client.withFields(withoutPreconditions(client.fields()).build());
-    }
-
-    /**
-     * Returns the request that validates stored responses (RFC 9111 §4.3.1): the client's request
-     * with the stored validators in place of its preconditions. Fields that Vary names are
-     * unchanged. With several candidates only entity tags are sent, because a date would not
-     * identify one of them.
+     * Returns the request that validates stored responses (RFC 9111 §4.3.1): a request without
+     * preconditions, with the stored validators added. With several candidates only entity tags are
+     * sent, because a date would not identify one of them.
      *
-     * @param stored the candidates, most recent first; if none has a validator, this equals {@link
-     *     #fillRequest}
+     * @param stored the candidates, most recent first
      */
     public static RequestHead validationRequest(RequestHead client, List<ResponseHead> stored) {
-        Fields.Builder fields = withoutPreconditions(client.fields());
+        Fields.Builder fields = client.fields().toBuilder();
         StringBuilder tags = new StringBuilder();
         for (ResponseHead candidate : stored) {
             String tag = candidate.fields().first("ETag");
@@ -207,16 +197,6 @@ public final class Conditional {
             fields.add(IF_MODIFIED_SINCE, lastModified);
         }
         return client.withFields(fields.build());
-    }
-
-    private static Fields.Builder withoutPreconditions(Fields fields) {
-        return fields.toBuilder()
-                .remove(IF_MATCH)
-                .remove(IF_NONE_MATCH)
-                .remove(IF_MODIFIED_SINCE)
-                .remove(IF_UNMODIFIED_SINCE)
-                .remove(IF_RANGE)
-                .remove("Range");
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
@@ -54,7 +55,9 @@ public record Freshness(
         EXPIRES('x'),
         /** Estimated from Last-Modified, or the short lifetime of an error. */
         HEURISTIC('h'),
-        /** The default of the route. */
+        /** The route's {@code ttl}, or the unlimited lifetime of a PUT. */
+        FIXED('f'),
+        /** The route's {@code default-ttl}. */
         DEFAULT('d'),
         /** There is no lifetime: the response is always stale. */
         NONE('n');
@@ -70,11 +73,19 @@ public record Freshness(
             return this == EXPLICIT || this == EXPIRES;
         }
 
+        /**
+         * Returns whether the lifetime is for responses of which nobody said that they are public.
+         */
+        boolean isAssumed() {
+            return this == HEURISTIC || this == DEFAULT;
+        }
+
         private static @Nullable Source of(int code) {
             return switch (code) {
                 case 'e' -> EXPLICIT;
                 case 'x' -> EXPIRES;
                 case 'h' -> HEURISTIC;
+                case 'f' -> FIXED;
                 case 'd' -> DEFAULT;
                 case 'n' -> NONE;
                 default -> null;
@@ -114,7 +125,7 @@ public record Freshness(
                         0,
                         false,
                         false,
-                        Source.DEFAULT);
+                        Source.FIXED);
     }
 
     static Freshness of(
@@ -176,12 +187,12 @@ public record Freshness(
             StorePolicy policy) {
         Long byStatus = policy.ttlSeconds(response.status());
         if (byStatus != null) {
-            return Lifetime.byPolicy(byStatus * 1000, Source.DEFAULT);
+            return Lifetime.byPolicy(byStatus * 1000, Source.FIXED);
         }
         if (policy.caching() == StorePolicy.Caching.FIXED_TTL
                 && response.status() < StatusCodes.FIRST_ERROR
                 && StatusCodes.isHeuristicallyCacheable(response.status())) {
-            return Lifetime.byPolicy(policy.ttlSeconds() * 1000, Source.DEFAULT);
+            return Lifetime.byPolicy(policy.ttlSeconds() * 1000, Source.FIXED);
         }
         if (directives.sharedMaxAge() != CacheControl.ABSENT) {
             return Lifetime.explicit(directives.sharedMaxAge() * 1000);
@@ -277,13 +288,12 @@ public record Freshness(
     }
 
     /**
-     * Adjusts the freshness to a request with these fields. If it has credentials, the origin may
-     * respond differently than to others, so an estimated lifetime does not count and the response
-     * must be validated.
+     * Adjusts the freshness to a request with these fields. If it could have a credential, the
+     * origin may respond differently than to others. So an estimated or default lifetime does not
+     * count, and the response must be validated.
      */
     public Freshness forRequest(Fields request) {
-        boolean isGuess = source == Source.HEURISTIC && !alwaysValidate;
-        if (!isGuess || !(request.contains("Cookie") || request.contains("Authorization"))) {
+        if (!source.isAssumed() || alwaysValidate || Credentials.find(request) == null) {
             return this;
         }
         return new Freshness(

@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
@@ -63,10 +64,10 @@ public final class Storability {
         PRIVATE("private", "Cache-Control"),
         /** The request has Authorization, and the response does not permit sharing. */
         AUTHORIZATION("authorization", "Authorization"),
-        /**
-         * The request has a cookie and no lifetime is stated, so the response may be personalized.
-         */
-        COOKIE("cookie", "Cookie"),
+        /** The request has a field that could be a credential, and no lifetime is stated. */
+        CREDENTIAL("credential", ""),
+        /** The request has a field that often selects the response, and Vary omits it. */
+        SELECTOR("selector", ""),
         /** It is a stream without an end. */
         STREAM("stream", "Content-Type"),
         /** Vary is {@code *}, which never matches, or names too many fields to ever match. */
@@ -99,11 +100,22 @@ public final class Storability {
 
         /**
          * Returns the name of the field that decides, of the request or the response; empty if it
-         * is no field.
+         * is no field or depends on the request ({@link Storability#requestField}).
          */
         public String field() {
             return field;
         }
+    }
+
+    /** Returns the name of the request's field that is the reason; empty if there is none. */
+    public static String requestField(Reason reason, Fields request, Fields response) {
+        String name =
+                switch (reason) {
+                    case CREDENTIAL -> Credentials.find(request);
+                    case SELECTOR -> VaryKey.omitted(response, request);
+                    default -> null;
+                };
+        return Objects.requireNonNullElse(name, "");
     }
 
     /**
@@ -114,7 +126,7 @@ public final class Storability {
         Fields fields = request.fields();
         return !fields.contains("Authorization")
                 && !asksForEvents(request)
-                && UpstreamFields.isShareable(fields, Set.of())
+                && UpstreamFields.unlistedSelector(fields, Set.of()) == null
                 && !CacheControl.ofRequest(fields).noStore();
     }
 
@@ -145,7 +157,7 @@ public final class Storability {
         }
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
-        Reason byRequest = forbiddenByRequest(request, response, directives, freshness);
+        Reason byRequest = forbiddenByRequest(request, response, freshness);
         if (byRequest != null) {
             return new DoNotStore(byRequest);
         }
@@ -153,9 +165,15 @@ public final class Storability {
         if (byResponse != null) {
             return new DoNotStore(byResponse);
         }
+        Reason byCredentials = forbiddenByCredentials(request, directives, freshness);
+        if (byCredentials != null) {
+            return new DoNotStore(byCredentials);
+        }
         Fields toStore = fieldsToStore(response, responseTimes, policy);
         boolean mayStoreCookie =
-                policy.setCookie() == StorePolicy.SetCookie.STORE && isFreshAsStated(freshness);
+                policy.setCookie() == StorePolicy.SetCookie.STORE
+                        && freshness.source() != Freshness.Source.HEURISTIC
+                        && isEverFresh(freshness);
         if (toStore.contains("Set-Cookie") && !mayStoreCookie) {
             return new DoNotStore(Reason.SET_COOKIE);
         }
@@ -168,10 +186,7 @@ public final class Storability {
     }
 
     private static @Nullable Reason forbiddenByRequest(
-            RequestHead request,
-            ResponseHead response,
-            CacheControl.Response directives,
-            Freshness freshness) {
+            RequestHead request, ResponseHead response, Freshness freshness) {
         boolean get = request.method().equals("GET");
         if (!get && !isReusablePost(request, response, freshness)) {
             return Reason.METHOD;
@@ -186,22 +201,22 @@ public final class Storability {
         if (CacheControl.ofRequest(request.fields()).noStore()) {
             return Reason.REQUEST_NO_STORE;
         }
-        return forbiddenByCredentials(request, directives, freshness);
+        return null;
     }
 
     private static @Nullable Reason forbiddenByCredentials(
             RequestHead request, CacheControl.Response directives, Freshness freshness) {
-        boolean isStated = isFreshAsStated(freshness);
-        if (!isStated && request.fields().contains("Cookie")) {
-            return Reason.COOKIE;
-        }
+        // Nor is it stored to be validated: a date does not tell the files of two users apart, and
+        // stale responses are served while the origin is down.
+        boolean isStated = !freshness.source().isAssumed() && isEverFresh(freshness);
         boolean shareable =
                 directives.isPublic()
                         || directives.mustRevalidate()
                         || directives.sharedMaxAge() != CacheControl.ABSENT;
-        return request.fields().contains("Authorization") && !(shareable && isStated)
-                ? Reason.AUTHORIZATION
-                : null;
+        if (request.fields().contains("Authorization") && !(shareable && isStated)) {
+            return Reason.AUTHORIZATION;
+        }
+        return isStated || Credentials.find(request.fields()) == null ? null : Reason.CREDENTIAL;
     }
 
     /**
@@ -245,8 +260,11 @@ public final class Storability {
         if (isStream(response.fields())) {
             return Reason.STREAM;
         }
-        if (!VaryKey.isUsable(response.fields(), request.fields())) {
+        if (!VaryKey.isUsable(response.fields())) {
             return Reason.VARY;
+        }
+        if (VaryKey.omitted(response.fields(), request.fields()) != null) {
+            return Reason.SELECTOR;
         }
         return forbiddenByLifetime(response, directives, freshness);
     }
@@ -263,25 +281,24 @@ public final class Storability {
             ResponseHead response, CacheControl.Response directives, Freshness freshness) {
         boolean cacheable =
                 freshness.source().isExplicit()
+                        || freshness.source() == Freshness.Source.FIXED
                         || freshness.source() == Freshness.Source.DEFAULT
                         || directives.isPublic()
                         || StatusCodes.isHeuristicallyCacheable(response.status());
         if (!cacheable) {
             return Reason.STATUS;
         }
-        boolean everFresh = freshness.freshnessLifetimeMillis() > 0 && !freshness.alwaysValidate();
-        return everFresh || hasValidator(response.fields()) ? null : Reason.NOT_REUSABLE;
+        return isEverFresh(freshness) || hasValidator(response.fields())
+                ? null
+                : Reason.NOT_REUSABLE;
     }
 
     private static boolean hasValidator(Fields fields) {
         return fields.contains("ETag") || fields.contains("Last-Modified");
     }
 
-    /** Returns whether the origin or the operator stated a lifetime. */
-    private static boolean isFreshAsStated(Freshness freshness) {
-        return freshness.source() != Freshness.Source.HEURISTIC
-                && freshness.freshnessLifetimeMillis() > 0
-                && !freshness.alwaysValidate();
+    private static boolean isEverFresh(Freshness freshness) {
+        return freshness.freshnessLifetimeMillis() > 0 && !freshness.alwaysValidate();
     }
 
     /**

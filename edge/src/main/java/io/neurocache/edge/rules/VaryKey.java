@@ -11,15 +11,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The request fields that select a stored response, with the values they had when it was stored
  * (RFC 9111 §4.1). Immutable: safe from any thread.
  *
- * <p>Values are normalized as far as their meaning allows. Lines are combined; white space around
- * commas and empty elements are dropped; languages are compared case-insensitively; of content
- * codings only those that are stored separately count. The order is kept, because among languages
- * of equal weight it expresses a preference. Credentials are compared byte for byte.
+ * <p>The values are those that the origin gets ({@link UpstreamFields#sharedValue}), and they are
+ * compared byte for byte. Any further normalization here would let a client store the response to
+ * one spelling for those who send another.
  *
  * @param names the names of the fields, lower case, sorted, without duplicates
  * @param values for each name the normalized value, or {@link #ABSENT}
@@ -39,16 +39,12 @@ public record VaryKey(List<String> names, List<String> values) {
     static final int MAX_VALUE_CHARS = 256;
 
     private static final String ACCEPT_ENCODING = "accept-encoding";
-    private static final Set<String> WITHOUT_CASE = Set.of("accept-charset", "accept-language");
 
     /**
      * These values differ in nearly every request, so a response that varies by them is not
      * reusable.
      */
     private static final Set<String> OF_ONE_REQUEST = Set.of("*", "via", "x-forwarded-for");
-
-    private static final Set<String> VERBATIM =
-            Set.of("authorization", "cookie", "proxy-authorization");
 
     /** Copies the lists, which must have the same length. */
     public VaryKey {
@@ -69,11 +65,11 @@ public record VaryKey(List<String> names, List<String> values) {
     }
 
     /**
-     * Returns whether the response to a request can be distinguished from those to other requests.
+     * Returns the name of a field of a request that probably selects the response although Vary
+     * omits it; null if there is none.
      */
-    public static boolean isUsable(Fields response, Fields request) {
-        Set<String> names = nominated(response);
-        return isUsable(names) && UpstreamFields.isShareable(request, names);
+    static @Nullable String omitted(Fields response, Fields request) {
+        return UpstreamFields.unlistedSelector(request, nominated(response));
     }
 
     /** Returns the key of a response to a request. Its Vary must be usable. */
@@ -97,9 +93,7 @@ public record VaryKey(List<String> names, List<String> values) {
         }
         // The edge removes these fields or derives them from the key, so they are the same for all
         // requests to a key.
-        names.removeIf(name ->
-                name.equals("host")
-                        || (UpstreamFields.isProxyField(name) && !OF_ONE_REQUEST.contains(name)));
+        names.removeIf(name -> !UpstreamFields.isShared(name) && !OF_ONE_REQUEST.contains(name));
         if (response.contains("Content-Encoding")) {
             names.add(ACCEPT_ENCODING);
         }
@@ -135,22 +129,13 @@ public record VaryKey(List<String> names, List<String> values) {
     static List<String> valuesOf(List<String> names, Fields request) {
         List<String> values = new ArrayList<>(names.size());
         for (String name : names) {
-            String value = request.contains(name) ? normalized(name, request) : ABSENT;
-            values.add(value.isEmpty() && name.equals(ACCEPT_ENCODING) ? ABSENT : value);
+            String value = UpstreamFields.sharedValue(request, name);
+            values.add(
+                    value == null
+                            ? ABSENT
+                            : value.length() <= MAX_VALUE_CHARS ? value : hash(value));
         }
         return values;
-    }
-
-    private static String normalized(String name, Fields request) {
-        if (name.equals(ACCEPT_ENCODING)) {
-            return UpstreamFields.acceptedCodings(request);
-        }
-        String value =
-                String.join(
-                        ",",
-                        VERBATIM.contains(name) ? request.all(name) : Tokens.list(request, name));
-        value = WITHOUT_CASE.contains(name) ? Tokens.lower(value) : value;
-        return value.length() <= MAX_VALUE_CHARS ? value : hash(value);
     }
 
     private static String hash(String value) {

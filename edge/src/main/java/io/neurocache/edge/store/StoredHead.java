@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredHead {
     /**
-     * 1 had neither index nor tags, 3 no origins, 4 no copies, 5 no dictionaries. 2 marks a list of
-     * variants.
+     * 1 had neither index nor tags, 3 no origins, 4 no copies, 5 no dictionaries, 6 took all
+     * lifetimes of a route for public. 2 marks a list of variants.
      */
-    private static final byte LAYOUT = 6;
+    private static final byte LAYOUT = 7;
 
     private static final int PENDING = 255;
 

@@ -64,9 +64,7 @@ public final class UpstreamRequestBuilder {
                         ? toOrigin(
                                 client, "GET", CacheKey.authority(key), CacheKey.target(key), kept)
                         : toOrigin(client, "GET", "", client.target(), kept);
-        return stored == null
-                ? Conditional.fillRequest(whole)
-                : Conditional.validationRequest(whole, List.of(stored));
+        return stored == null ? whole : Conditional.validationRequest(whole, List.of(stored));
     }
 
     /**

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.Conditional.Outcome;
 import io.neurocache.edge.rules.Conditional.Role;
 import java.util.List;
@@ -226,22 +227,7 @@ class Rfc9110ConditionalTest {
     @Test
     @DisplayName("RFC 9111 §4.3.1: validation with the stored validators")
     void validationRequest() {
-        RequestHead client =
-                get(
-                        "Accept",
-                        "text/html",
-                        "If-None-Match",
-                        "\"old\"",
-                        "If-Modified-Since",
-                        date(-9),
-                        "If-Match",
-                        "\"z\"",
-                        "If-Unmodified-Since",
-                        date(-9),
-                        "If-Range",
-                        "\"y\"",
-                        "Range",
-                        "bytes=0-1");
+        RequestHead client = get("Accept", "text/html");
         Fields sent = Conditional.validationRequest(client, List.of(STRONG)).fields();
         assertEquals(
                 Fields.of(
@@ -266,10 +252,23 @@ class Rfc9110ConditionalTest {
 
     @Test
     void aFillRequestsTheWholeRepresentation() {
-        RequestHead client = get("Range", "bytes=0-1", "If-None-Match", "\"a\"", "A", "1");
-        assertEquals(Fields.of("A", "1"), Conditional.fillRequest(client).fields());
-        assertEquals(
-                Fields.of("A", "1"), Conditional.validationRequest(client, List.of(ok())).fields());
+        RequestHead client =
+                get(
+                        "Range",
+                        "bytes=0-1",
+                        "If-None-Match",
+                        "\"a\"",
+                        "If-Match",
+                        "\"z\"",
+                        "If-Range",
+                        "\"y\"",
+                        "If-Modified-Since",
+                        date(-9),
+                        "If-Unmodified-Since",
+                        date(-9),
+                        "A",
+                        "1");
+        assertEquals(Fields.of("A", "1"), UpstreamFields.forSharedResponse(client.fields()));
     }
 
     @Test

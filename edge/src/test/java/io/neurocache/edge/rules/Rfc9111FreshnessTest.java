@@ -115,7 +115,7 @@ class Rfc9111FreshnessTest {
         for (String stated : List.of("max-age=1", "max-age=0, s-maxage=86400", "public")) {
             Freshness freshness = Freshness.of(ok("Cache-Control", stated), TIMES, fixed);
             assertEquals(600_000, freshness.freshnessLifetimeMillis(), stated);
-            assertEquals(Source.DEFAULT, freshness.source(), stated);
+            assertEquals(Source.FIXED, freshness.source(), stated);
         }
         assertTrue(
                 Freshness.of(ok("Cache-Control", "no-cache"), TIMES, fixed).alwaysValidate(),

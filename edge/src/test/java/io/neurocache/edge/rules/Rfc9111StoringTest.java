@@ -9,6 +9,7 @@ import static io.neurocache.edge.rules.Messages.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -354,15 +355,41 @@ class Rfc9111StoringTest {
     @Test
     void requestsWithCookiesNeedAStatedLifetime() {
         RequestHead signedIn = get("Cookie", "session=1");
-        refused(Reason.COOKIE, signedIn, ok("Last-Modified", date(-86_400)));
-        refused(Reason.COOKIE, signedIn, ok("ETag", "\"a\""));
-        refused(Reason.COOKIE, signedIn, ok("ETag", "\"a\"", "Cache-Control", "no-cache"));
+        refused(Reason.CREDENTIAL, signedIn, ok("Last-Modified", date(-86_400)));
+        refused(Reason.CREDENTIAL, signedIn, ok("ETag", "\"a\""));
+        refused(Reason.CREDENTIAL, signedIn, ok("ETag", "\"a\"", "Cache-Control", "no-cache"));
         assertInstanceOf(Store.class, decide(signedIn, ok(FRESH)));
         RequestHead authorized = get("Authorization", "Basic eDp5");
         refused(
                 Reason.AUTHORIZATION,
                 authorized,
                 ok("Last-Modified", date(-86_400), "Cache-Control", "public"));
+    }
+
+    @Test
+    void onlyTheOriginOrATtlSharesTheResponseToAPossibleCredential() {
+        RequestHead token = get("X-Acme-Pass", "secret");
+        StorePolicy byDefault = lifetime(StorePolicy.Caching.AS_STATED);
+        assertEquals(
+                new DoNotStore(Reason.CREDENTIAL),
+                Storability.decide(token, ok(), TIMES, byDefault));
+        assertInstanceOf(Store.class, Storability.decide(token, ok(FRESH), TIMES, byDefault));
+        Store assumed =
+                assertInstanceOf(Store.class, Storability.decide(get(), ok(), TIMES, byDefault));
+        assertTrue(assumed.freshness().forRequest(token.fields()).alwaysValidate());
+        StorePolicy fixed = lifetime(StorePolicy.Caching.FIXED_TTL);
+        Store stated = assertInstanceOf(Store.class, Storability.decide(token, ok(), TIMES, fixed));
+        assertFalse(stated.freshness().forRequest(token.fields()).alwaysValidate());
+    }
+
+    private static StorePolicy lifetime(StorePolicy.Caching caching) {
+        return new StorePolicy(
+                60,
+                0,
+                StorePolicy.SetCookie.REFUSE,
+                StorePolicy.SharedMaxAge.STRICT,
+                caching,
+                StorePolicy.Compression.OFF);
     }
 
     @Test

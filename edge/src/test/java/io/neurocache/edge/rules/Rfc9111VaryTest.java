@@ -71,15 +71,8 @@ class Rfc9111VaryTest {
     }
 
     @ParameterizedTest
-    @DisplayName("§4.1: values are normalized: white space, lines, and case where allowed")
-    @CsvSource({
-        "Foo, '1, 2', '1,2'",
-        "Foo, '1,2', ' 1, 2 '",
-        "Foo, '1,,2', '1,2'",
-        "Accept-Language, 'en, de', 'eN, De'",
-        "Accept-Language, 'en, de', ' en ,   de'",
-        "Accept-Encoding, 'gzip, BR', 'GZIP,br'"
-    })
+    @DisplayName("§4.1: values are normalized only if the origin gets the normalized value")
+    @CsvSource({"Accept-Encoding, 'gzip, BR', 'GZIP,br'", "Accept-Encoding, 'zstd, gzip', gzip"})
     void normalization(String name, String stored, String presented) {
         assertTrue(matches(key(name, name, stored), name, presented));
     }
@@ -93,6 +86,9 @@ class Rfc9111VaryTest {
     @ParameterizedTest
     @CsvSource({
         "Foo, a, A",
+        "Foo, '1, 2', '1,2'",
+        "Origin, https://a.example, 'https://a.example,'",
+        "Accept-Language, 'en, de', 'eN, De'",
         "Foo, '1,2', '2,1'",
         "Foo, '\"a, b\"', '\"a,b\"'",
         "Cookie, 'a=1, b', 'a=1,b'",

@@ -42,7 +42,7 @@ class StoredHeadTest {
         byte[] meta = encode(0x0102030405060708L, "Cache-Tag", "a, b", "X", "y");
         ByteBuffer bytes = ByteBuffer.wrap(meta);
 
-        assertEquals(6, bytes.get());
+        assertEquals(7, bytes.get());
         assertEquals(0, bytes.get());
         assertEquals(203, bytes.getShort());
         bytes.position(bytes.position() + FRESHNESS_BYTES);
@@ -123,7 +123,7 @@ class StoredHeadTest {
         for (int layout = 0; layout < 256; layout++) {
             byte[] other = meta.clone();
             other[0] = (byte) layout;
-            assertEquals(layout == 6, read(other) != null, "layout " + layout);
+            assertEquals(layout == 7, read(other) != null, "layout " + layout);
         }
         int tagsEnd = 64 + 2 * 8;
         for (int length = 0; length < tagsEnd; length++) {

@@ -261,8 +261,8 @@ record Diagnosis(
                 "estimated",
                 "Last-Modified",
                 "The origin states no lifetime, so it is estimated: %s, a tenth of the page's age"
-                        + " but at most a day. Visitors with cookies still get their page from the"
-                        + " origin.");
+                        + " but at most a day. Visitors who may be signed in still get their page"
+                        + " from the origin.");
 
         private final String code;
         private final String field;
@@ -279,7 +279,7 @@ record Diagnosis(
                 case EXPLICIT -> CACHE_CONTROL;
                 case EXPIRES -> EXPIRES;
                 case HEURISTIC -> copy.status() < FIRST_ERROR ? ESTIMATED : ERROR;
-                case DEFAULT, NONE -> ROUTE;
+                case FIXED, DEFAULT, NONE -> ROUTE;
             };
         }
 

@@ -40,23 +40,28 @@ final class NotStored {
     static Diagnosis explain(Storability.Reason reason, UrlReport report) {
         OriginResponse response = report.history().response();
         int status = response == null ? 0 : response.status();
+        String field =
+                response != null && response.reason() == reason && reason.field().isEmpty()
+                        ? response.requestField()
+                        : reason.field();
         return new Diagnosis(
                 status >= FIRST_SERVER_ERROR ? Verdict.FAILING : Verdict.NOT_CACHED,
                 reason.detail(),
                 decider(reason),
-                reason.field(),
+                field,
                 "Not stored",
-                text(reason, status)
+                text(reason, status, field)
                         + (decider(reason) == Decider.REQUEST
                                 ? ""
                                 : " Every request goes to the origin."),
-                change(reason, status, report));
+                change(reason, status, field, report));
     }
 
     private static Decider decider(Storability.Reason reason) {
         return switch (reason) {
             case CACHE_OFF -> Decider.ROUTE;
-            case METHOD, REQUEST_BODY, REQUEST_NO_STORE, AUTHORIZATION, COOKIE -> Decider.REQUEST;
+            case METHOD, REQUEST_BODY, REQUEST_NO_STORE, AUTHORIZATION, CREDENTIAL, SELECTOR ->
+                    Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_ADMITTED -> Decider.CACHE;
             case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, SET_COOKIE, NOT_REUSABLE ->
@@ -64,7 +69,7 @@ final class NotStored {
         };
     }
 
-    private static String text(Storability.Reason reason, int status) {
+    private static String text(Storability.Reason reason, int status, String field) {
         return switch (reason) {
             case CACHE_OFF -> "The route has \"cache: off\".";
             case METHOD -> "The last request was not a GET. Only responses to GET are stored.";
@@ -79,9 +84,15 @@ final class NotStored {
                     "The origin says in Cache-Control that it, or one of its fields, is for one"
                             + " visitor.";
             case AUTHORIZATION -> "The request had a password or token (Authorization).";
-            case COOKIE ->
-                    "The visitor sent a cookie and the origin states no lifetime, so the page may"
-                            + " be personal.";
+            case CREDENTIAL ->
+                    "The request had "
+                            + field
+                            + ", which could be a credential, and the origin states no lifetime. So"
+                            + " the page may be personal.";
+            case SELECTOR ->
+                    "The request had "
+                            + field
+                            + ", which often changes the page, and Vary does not name it.";
             case STREAM -> "It is a stream without an end.";
             case VARY -> "The origin says that the response fits no other request, with Vary.";
             case STATUS ->
@@ -98,7 +109,8 @@ final class NotStored {
         };
     }
 
-    private static Change change(Storability.Reason reason, int status, UrlReport report) {
+    private static Change change(
+            Storability.Reason reason, int status, String field, UrlReport report) {
         return switch (reason) {
             case CACHE_OFF ->
                     Change.of(
@@ -108,7 +120,7 @@ final class NotStored {
                     Change.of("Nothing has to change: other requests are not affected.");
             case PARTIAL -> Change.of("Let the origin send 206 only to requests with Range.");
             case NOT_UNDERSTOOD -> Change.of("Remove must-understand, or use a common status.");
-            case NO_STORE, PRIVATE, COOKIE, AUTHORIZATION ->
+            case NO_STORE, PRIVATE, CREDENTIAL, AUTHORIZATION ->
                     Diagnosis.lifetime(
                             report,
                             "Leave it if the page is personal. If all visitors get the same, let"
@@ -126,6 +138,8 @@ final class NotStored {
                             "Name only the request fields that change the page:",
                             "Vary: Accept-Encoding",
                             Target.RESPONSE);
+            case SELECTOR ->
+                    new Change("Let the origin name it:", "Vary: " + field, Target.RESPONSE);
             case SET_COOKIE -> withoutCookie(report);
             case TOO_LARGE -> larger(report);
             case NO_ROOM, NOT_ADMITTED ->

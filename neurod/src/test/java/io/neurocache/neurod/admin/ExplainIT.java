@@ -114,11 +114,17 @@ class ExplainIT {
                             "200\r\n" + FRESH,
                             LIFETIME),
                     new Case(
-                            "cookie",
-                            "Cookie",
-                            List.of("Cookie", "a=b"),
+                            "credential",
+                            "X-Acme-Pass",
+                            List.of("X-Acme-Pass", "secret"),
                             "200\r\n" + OLD,
                             LIFETIME),
+                    new Case(
+                            "selector",
+                            "HX-Request",
+                            List.of("HX-Request", "true"),
+                            "200\r\n" + FRESH,
+                            "Vary: HX-Request"),
                     Case.of(
                             "stream",
                             "Content-Type",

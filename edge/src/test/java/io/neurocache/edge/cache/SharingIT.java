@@ -1,0 +1,124 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The response to one client reaches only those for whom the origin would have sent it, too. */
+class SharingIT {
+    private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
+    private static final String STALE = "Cache-Control: max-age=0\r\nETag: \"1\"";
+    private static final String CORS = "Access-Control-Allow-Origin";
+
+    @TempDir Path folder;
+
+    private static String response(String status, String fields, String body) {
+        return FakeOrigin.lines(
+                "HTTP/1.1 " + status, fields, "Content-Length: " + body.length(), "", body);
+    }
+
+    private static String notModified(String fields) {
+        return FakeOrigin.lines("HTTP/1.1 304 Not Modified", fields, "", "");
+    }
+
+    @Test
+    void aDownloadBehindAnUnknownTokenStaysPrivate() throws Exception {
+        Conversation.Answer answer =
+                (request, with) ->
+                        with.send(
+                                request.field("X-Acme-Pass") == null
+                                        ? response("401 Unauthorized", OLD, "")
+                                        : response("200 OK", OLD, "private"));
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            assertEquals("private", rig.get("/file", "X-Acme-Pass", "secret").body());
+            assertEquals(401, rig.get("/file").statusCode());
+        }
+    }
+
+    @Test
+    void visitorsWithAnalyticsCookiesShareStaticFiles() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(response("200 OK", OLD, "a")));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            rig.get("/a.css", "Cookie", "_ga=GA1.1.1; _fbp=fb.1.1", "Sec-Fetch-Dest", "style");
+            assertEquals("a", rig.get("/a.css", "Cookie", "_ga=GA1.1.2").body());
+            assertEquals(1, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aSharedRequestHasNoFieldsAboutABody() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("page"));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            String[] fields = {"Content-Type", "application/grpc", "Content-Encoding", "gzip"};
+            assertEquals("page", rig.get("/", fields).body());
+            assertNull(origin.requests().getFirst().field("Content-Type"));
+            assertNull(origin.requests().getFirst().field("Content-Encoding"));
+        }
+    }
+
+    @Test
+    void aPermissionThatA304AddsIsNotStoredForOthers() throws Exception {
+        Conversation.Answer answer =
+                (request, with) ->
+                        with.send(
+                                request.field("Origin") == null
+                                        ? response("200 OK", STALE, "font")
+                                        : notModified(
+                                                "Cache-Control: max-age=600\r\n"
+                                                        + (CORS + ": " + request.field("Origin"))));
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            rig.get("/font");
+            HttpResponse<String> own = rig.get("/font", "Origin", "https://evil.example");
+            assertEquals(Optional.of("https://evil.example"), own.headers().firstValue(CORS));
+            assertFalse(rig.get("/font").headers().firstValue(CORS).isPresent());
+        }
+    }
+
+    @Test
+    void aRequestThatJoinsAValidationGetsOnlyItsOwnVariant() throws Exception {
+        CountDownLatch joined = new CountDownLatch(1);
+        Conversation.Answer answer =
+                (request, with) -> {
+                    String user = Objects.requireNonNullElse(request.field("Referer"), "guest");
+                    if (request.field("If-None-Match") != null) {
+                        joined.await();
+                        with.send(notModified("Cache-Control: max-age=600"));
+                    } else {
+                        String vary = request.field("DNT") == null ? "Referer" : "DNT";
+                        with.send(response("200 OK", STALE + "\r\nVary: " + vary, user));
+                    }
+                };
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            rig.get("/", "Referer", "alice");
+            // Fills are told apart by the fields of the latest variant, which both below lack.
+            rig.get("/", "DNT", "1");
+            Future<HttpResponse<String>> alice =
+                    clients.submit(() -> rig.get("/", "Referer", "alice"));
+            Await.until(() -> origin.requests().size() == 3, () -> "no validation");
+            Future<HttpResponse<String>> bob = clients.submit(() -> rig.get("/", "Referer", "bob"));
+            Await.until(() -> rig.edge().inspector().inUse().waiting() == 2, () -> "not joined");
+            joined.countDown();
+            assertEquals("alice", alice.get().body());
+            assertEquals("bob", bob.get().body());
+        }
+    }
+}

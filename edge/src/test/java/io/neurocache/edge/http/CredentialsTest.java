@@ -1,0 +1,64 @@
+package io.neurocache.edge.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which requests could carry a credential. */
+class CredentialsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "Chrome, Host Connection sec-ch-ua sec-ch-ua-mobile sec-ch-ua-platform Accept Referer",
+        "Chrome, Upgrade-Insecure-Requests User-Agent Accept-Encoding Accept-Language Priority",
+        "Chrome, Sec-Fetch-Site Sec-Fetch-Mode Sec-Fetch-User Sec-Fetch-Dest"
+                + " Sec-Fetch-Storage-Access",
+        "Firefox, DNT Sec-GPC TE Alt-Used Origin Pragma Cache-Control If-None-Match",
+        "Safari, X-Playback-Session-Id Range If-Range",
+        "npm, npm-command npm-auth-type pacote-version pacote-req-type pacote-pkg-id"
+                + " pacote-integrity",
+        "Maven, Cache-control Cache-store Pragma Expires",
+        "Googlebot, From If-Modified-Since",
+        "Cloudflare, CF-Ray CF-Connecting-IP CDN-Loop X-Forwarded-For X-Forwarded-Proto",
+        "a load balancer, X-Amzn-Trace-Id X-Request-Id traceparent X-Real-IP Via Forwarded"
+    })
+    void whatCommonClientsSendIsHarmless(String client, String names) {
+        Fields.Builder request = Fields.builder();
+        for (String name : names.split(" ", -1)) {
+            request.add(name, "1");
+        }
+        assertNull(Credentials.find(request.build()), client);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Authorization", "X-Plex-Token", "PRIVATE-TOKEN", "Accept-Key", "Sec-Pass"})
+    void anyOtherFieldCouldBeACredential(String name) {
+        assertEquals(name, Credentials.find(Fields.of("Accept", "*/*", name, "1")));
+    }
+
+    @Test
+    void cookiesOfAnalyticsAreHarmless() {
+        String cookies = "_ga=GA1.1.7; _ga_X1=GS2.1.s17$o1; _pk_id.1.ab=c.d;__gads=ID=1:T=2; ";
+        assertNull(Credentials.find(Fields.of("Cookie", cookies, "cookie", "_fbp=fb.1.2")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "session=1",
+                "_ga=1; session=1",
+                "_ga=1 session=1",
+                "_ga=1,session=1",
+                "_ga=1;\tsession=1",
+                "_ga=1; token",
+                "_gateway_session=1",
+                "=_ga"
+            })
+    void anyOtherCookieCouldBeACredential(String cookies) {
+        assertEquals("cookie", Credentials.find(Fields.of("Cookie", "_ga=1", "cookie", cookies)));
+    }
+}
