@@ -130,7 +130,8 @@ public final class Cache implements AutoCloseable {
     private void lookUp(Exchange exchange, CacheRequest cacheRequest, int attempts) {
         long seenIndex = cluster.appliedIndex();
         long handle =
-                variants.acquire(CacheKey.bytes(cacheRequest.key()), cacheRequest.head().fields());
+                variants.acquire(
+                        cacheRequest.key(), cacheRequest.originsId(), cacheRequest.head().fields());
         if (handle == Slab.NONE) {
             missAbsent(exchange, cacheRequest, attempts);
             return;
@@ -153,7 +154,7 @@ public final class Cache implements AutoCloseable {
             long seenIndex,
             boolean sound) {
         @Nullable StoredHead head = sound ? StoredHead.read(store.slab().meta(handle)) : null;
-        if (head == null || !cacheRequest.accepts(head)) {
+        if (head == null) {
             store.slab().release(handle);
             missAbsent(exchange, cacheRequest, attempts);
         } else {
@@ -204,7 +205,9 @@ public final class Cache implements AutoCloseable {
                 HitDecision.of(
                         verdict,
                         reuse,
-                        leaseRule(cacheRequest, head, isCovered),
+                        isCovered
+                                ? HitDecision.LeaseRule.LEASED
+                                : RouteRules.withoutLease(cacheRequest, cluster),
                         source,
                         directives.onlyIfCached());
         if (cacheRequest.peer() != null) {
@@ -235,18 +238,6 @@ public final class Cache implements AutoCloseable {
         return upstreams.takeRetry(group)
                 ? HitDecision.SERVE_AND_REVALIDATE
                 : HitDecision.SERVE_STALE;
-    }
-
-    /** Responses from the origins of an earlier route are validated like those without a lease. */
-    private HitDecision.LeaseRule leaseRule(
-            CacheRequest cacheRequest, StoredHead head, boolean isCovered) {
-        HitDecision.LeaseRule rule =
-                isCovered
-                        ? HitDecision.LeaseRule.LEASED
-                        : RouteRules.withoutLease(cacheRequest, cluster);
-        return cacheRequest.hasSameOrigins(head) || rule == HitDecision.LeaseRule.FAIL
-                ? rule
-                : HitDecision.LeaseRule.VALIDATE_FIRST;
     }
 
     /** Returns where the response can be renewed. No origin knows an object that a client PUT. */

@@ -8,7 +8,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.store.StoredHead;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -109,17 +108,5 @@ public record CacheRequest(
         return peer.originsId() == originsId()
                 ? this
                 : new CacheRequest(head, key, target, null, fillsAtArrival, peer);
-    }
-
-    /** Returns whether a response comes from the origins of the route, or from none. */
-    boolean hasSameOrigins(StoredHead head) {
-        return route == null || head.originsId() == 0 || head.originsId() == route.originsId();
-    }
-
-    /** Returns whether a stored response may be served to the client or peer. */
-    boolean accepts(StoredHead head) {
-        return peer == null
-                || head.provenance() == StoredHead.Provenance.UPLOAD
-                || head.originsId() == peer.originsId();
     }
 }

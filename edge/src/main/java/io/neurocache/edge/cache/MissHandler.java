@@ -128,6 +128,11 @@ public final class MissHandler {
         }
 
         @Override
+        public long routeIdentity() {
+            return cacheRequest.originsId();
+        }
+
+        @Override
         public RequestHead head() {
             return cacheRequest.head();
         }

@@ -127,7 +127,7 @@ public final class Prefetcher {
         if (request == null || cacheRequest == null || !hasUpstream(cacheRequest)) {
             drop(name);
             onEnd();
-        } else if (inspector.isYoung(cacheRequest.key())) {
+        } else if (inspector.isYoung(cacheRequest)) {
             cacheObserver.prefetched(name, true);
             onEnd();
         } else {
@@ -154,7 +154,7 @@ public final class Prefetcher {
                         cacheRequest.target(),
                         cacheRequest.route(),
                         Visitor.none(cacheRequest.head().scheme()));
-        StaleResponse stored = inspector.acquireStale(key);
+        StaleResponse stored = inspector.acquireStale(cacheRequest);
         try {
             activeFills.refresh(
                     RouteRules.toFetch(client, cacheRequest),
@@ -187,9 +187,7 @@ public final class Prefetcher {
      * tell how to meet the conditions of a route.
      */
     private static @Nullable RequestHead request(String name) {
-        if (CacheKey.isVariant(name)) {
-            return null;
-        }
+
         if (!CacheKey.isPage(name)) {
             String target = CacheRequest.CACHE_PATH + name;
             return isTarget(target) ? request("http", NO_SITE, target) : null;
@@ -211,6 +209,6 @@ public final class Prefetcher {
     }
 
     private static boolean isTarget(String text) {
-        return text.chars().allMatch(Tokens::isVisible);
+        return text.chars().allMatch(c -> Tokens.isVisible(c) && c != '#');
     }
 }

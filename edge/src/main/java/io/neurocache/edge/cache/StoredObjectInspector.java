@@ -11,6 +11,7 @@ import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.TextBody;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredKey;
@@ -56,13 +57,13 @@ public final class StoredObjectInspector implements CacheInspector {
 
     @Override
     public boolean isFresh(String name) {
-        return test(name, head -> isFresh(name, head));
+        return test(acquire(name), head -> isFresh(name, head));
     }
 
     @Override
     public boolean mayPrefetch(String name) {
         Route route = Prefetcher.route(name, routes.get());
-        return !CacheKey.isVariant(name)
+        return !CacheKey.isConditional(name)
                 && (route == null
                         || (route.mayPrefetch()
                                 && route.isCached()
@@ -94,14 +95,14 @@ public final class StoredObjectInspector implements CacheInspector {
     }
 
     /** Returns whether an object is fresh and not in the last tenth of its lifetime. */
-    boolean isYoung(String name) {
+    boolean isYoung(CacheRequest request) {
         return test(
-                name,
+                acquire(request.key(), request.originsId()),
                 head -> {
                     Freshness freshness = head.freshness();
                     long left = freshness.ttlSeconds(clock.millis());
                     long life = freshness.freshnessLifetimeMillis() / 1_000;
-                    return isFresh(name, head) && left > Math.max(1, life / LAST_PART);
+                    return isFresh(request.key(), head) && left > Math.max(1, life / LAST_PART);
                 });
     }
 
@@ -111,8 +112,8 @@ public final class StoredObjectInspector implements CacheInspector {
                         == Verdict.CURRENT;
     }
 
-    private boolean test(String name, Predicate<StoredHead> condition) {
-        long handle = acquire(name);
+    /** Tests the result of a lookup and releases it. */
+    private boolean test(long handle, Predicate<StoredHead> condition) {
         if (handle == Slab.NONE) {
             return false;
         }
@@ -124,18 +125,22 @@ public final class StoredObjectInspector implements CacheInspector {
 
     /** Finds an object, fresh or not. Returns a handle with a reference or {@link Slab#NONE}. */
     private long acquire(String name) {
+        return acquire(name, VariantSet.ANY_ROUTE);
+    }
+
+    private long acquire(String name, long route) {
         String key = CacheKey.canonical(name);
         return key.isEmpty() || key.length() > Slab.MAX_KEY_BYTES
                 ? Slab.NONE
-                : variants.acquire(CacheKey.bytes(key), Fields.EMPTY);
+                : variants.acquire(key, route, Fields.EMPTY);
     }
 
     /**
      * Finds a stored response to be validated; null if there is none. It may have been purged. End
      * with {@link #release}.
      */
-    @Nullable StaleResponse acquireStale(String name) {
-        long handle = acquire(name);
+    @Nullable StaleResponse acquireStale(CacheRequest request) {
+        long handle = acquire(request.key(), request.originsId());
         StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
         if (head != null) {
             return new StaleResponse(handle, head, StaleResponse.Fallback.FORBIDDEN);

@@ -152,12 +152,12 @@ public final class UrlExplainer {
 
     private UrlReport report(CacheRequest request, @Nullable Site site) {
         String key = request.key();
-        StoredCopy copy = copy(key);
+        StoredCopy copy = copy(key, request.originsId());
         int scheme = CacheKey.schemeLength(key);
         if (copy == null && scheme > 0) {
             // Behind a proxy that ends TLS, the edge may see http where visitors see https.
             String other = (key.startsWith("https") ? "http:" : "https:") + key.substring(scheme);
-            copy = copy(other);
+            copy = copy(other, request.originsId());
             key = copy == null ? key : other;
         }
         KeyHistory known = history.find(key);
@@ -170,8 +170,9 @@ public final class UrlExplainer {
                 copy);
     }
 
-    private @Nullable StoredCopy copy(String key) {
-        long handle = key.length() > Slab.MAX_KEY_BYTES ? Slab.NONE : variants.acquireAny(key);
+    private @Nullable StoredCopy copy(String key, long route) {
+        long handle =
+                key.length() > Slab.MAX_KEY_BYTES ? Slab.NONE : variants.acquireAny(key, route);
         if (handle == Slab.NONE) {
             return null;
         }

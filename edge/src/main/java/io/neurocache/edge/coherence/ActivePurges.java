@@ -99,7 +99,8 @@ public final class ActivePurges {
         if (asOfIndex >= last) {
             return Verdict.CURRENT;
         }
-        Verdict verdict = everything.of(asOfIndex).or(named(NameHashes.key(key), asOfIndex));
+        long name = NameHashes.key(CacheKey.unconditional(key));
+        Verdict verdict = everything.of(asOfIndex).or(named(name, asOfIndex));
         for (long tag : tags) {
             verdict = verdict.or(named(tag, asOfIndex));
         }

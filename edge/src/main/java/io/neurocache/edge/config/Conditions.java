@@ -3,8 +3,6 @@ package io.neurocache.edge.config;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,6 @@ public final class Conditions {
     private final @Nullable NamedPattern cookie;
     private final @Nullable NamedPattern query;
     private final String text;
-    private final String variant;
 
     /**
      * Creates conditions.
@@ -46,7 +43,6 @@ public final class Conditions {
                         + (header == null ? "" : ", header " + header)
                         + (cookie == null ? "" : ", cookie " + cookie)
                         + (query == null ? "" : ", query " + query);
-        this.variant = URLEncoder.encode(text.replaceFirst(", ", ""), StandardCharsets.UTF_8);
     }
 
     /**
@@ -111,11 +107,6 @@ public final class Conditions {
             }
         }
         return false;
-    }
-
-    /** Returns the text that tells the copies of such a route apart, in visible ASCII. */
-    String variant() {
-        return variant;
     }
 
     /** Returns each condition with a comma before it, such as {@code , cookie beta}. */

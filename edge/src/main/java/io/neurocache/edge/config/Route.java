@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param originRules how the origins are used
  * @param originsId computed, whatever is passed. Identifies the origins and how requests to them
  *     are changed. It is positive, has 48 bits, and is the same on every edge with the same
- *     configuration. A response from other origins is neither shared with another edge nor served
- *     without validation
+ *     configuration. A route never uses a response that was stored with another one
  * @param metricLabel how its requests appear in metrics
  */
 public record Route(
@@ -390,13 +389,14 @@ public record Route(
     }
 
     /**
-     * Returns the key for this route's copy of an object. Requests that meet its conditions and
-     * others may get different responses for the same URL, so they never share one.
+     * Returns the key under which this route stores an object. It is {@linkplain
+     * CacheKey#conditional conditional} if other requests with the same key may have another route.
      */
     public String variantOf(String key) {
-        return options.conditions().equals(Conditions.NONE) || !isCached()
-                ? key
-                : CacheKey.withVariant(key, options.conditions().variant());
+        boolean isConditional =
+                !options.conditions().equals(Conditions.NONE)
+                        || !(host.isEmpty() || options.keyNormalizer().host().isEmpty());
+        return isConditional && isCached() ? CacheKey.conditional(key) : key;
     }
 
     /** Returns whether responses may be stored and served from the cache. */

@@ -47,9 +47,10 @@ public record RouteOptions(
      */
     public record Redirect(int status, UrlChange change) {}
 
-    /** Returns a text that differs if origins get other requests. */
+    /** Returns a text that differs if origins get other requests, or those of other visitors. */
     String originText() {
-        return (rewrite == null ? "" : " " + rewrite)
+        return conditions
+                + (rewrite == null ? "" : " " + rewrite)
                 + (requestFields.equals(FieldChanges.NONE) ? "" : " " + requestFields);
     }
 }

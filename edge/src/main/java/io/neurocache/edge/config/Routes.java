@@ -175,8 +175,7 @@ public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> t
 
     /**
      * Returns the keys under which responses for a URL or another name may be stored, without their
-     * scheme. A purge of the name must cover all of them. There is one more for each route with
-     * conditions.
+     * scheme. A purge of the name must cover all of them.
      */
     public List<String> keysOf(String name) {
         String plain = CacheKey.withoutScheme(name);
@@ -186,14 +185,9 @@ public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> t
         String path = Route.pathOf(target);
         Set<String> keys = new LinkedHashSet<>(List.of(plain));
         for (Route route : of(host)) {
-            if (route.mayMatch(host, path)) {
-                keys.add(
-                        isPage
-                                ? CacheKey.withoutScheme(route.pageKey("https", host, target))
-                                : route.variantOf(plain));
-                if (route.options().conditions().equals(Conditions.NONE)) {
-                    break;
-                }
+            if (isPage && route.mayMatch(host, path)) {
+                String key = CacheKey.unconditional(route.pageKey("https", host, target));
+                keys.add(CacheKey.withoutScheme(key));
             }
         }
         return List.copyOf(keys);

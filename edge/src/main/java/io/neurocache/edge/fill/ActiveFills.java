@@ -166,7 +166,7 @@ public final class ActiveFills {
         String key =
                 request.attempts() >= MAX_ATTEMPTS
                         ? EXCLUSIVE
-                        : sharedKey(request.key(), vary, request.head());
+                        : sharedKey(request.key(), request.routeIdentity(), vary, request.head());
         if (key.equals(EXCLUSIVE)) {
             newFill(key, request.toFetch(), request.eventLoop(), request.stale()).start(request);
             return;
@@ -217,7 +217,8 @@ public final class ActiveFills {
             return !shared.store().isCurrent(stale.handle());
         }
         long handle =
-                shared.variants().acquire(CacheKey.bytes(request.key()), request.head().fields());
+                shared.variants()
+                        .acquire(request.key(), request.routeIdentity(), request.head().fields());
         if (handle == Slab.NONE) {
             return false;
         }
@@ -239,7 +240,11 @@ public final class ActiveFills {
             @Nullable StaleResponse stale,
             Runnable whenClosed) {
         String key =
-                sharedKey(request.key(), shared.variants().vary(request.key()), request.head());
+                sharedKey(
+                        request.key(),
+                        request.originsId(),
+                        shared.variants().vary(request.key()),
+                        request.head());
         Supplier<@Nullable Fill> newFill = () -> newFill(key, request, loop, stale);
         Joined joined =
                 key.equals(EXCLUSIVE)
@@ -252,10 +257,10 @@ public final class ActiveFills {
         }
     }
 
-    private String sharedKey(String cacheKey, VaryKey vary, RequestHead request) {
+    private String sharedKey(String cacheKey, long route, VaryKey vary, RequestHead request) {
         return isUncacheable(cacheKey) || !Storability.mayCollapse(request)
                 ? EXCLUSIVE
-                : CacheKey.ofFetch(cacheKey, vary, request.fields());
+                : CacheKey.ofFetch(cacheKey, route, vary, request.fields());
     }
 
     private Fill newFill(

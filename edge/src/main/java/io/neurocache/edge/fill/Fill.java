@@ -342,7 +342,12 @@ final class Fill implements OriginListener {
                 Validation.encode(
                         provenance, choice.head(), store.freshness(), purgeGuard, choice.copies());
         Variants.Placement placement =
-                shared.variants().place(request.key(), request.head().fields(), choice.selecting());
+                shared.variants()
+                        .place(
+                                request.key(),
+                                request.originsId(),
+                                request.head().fields(),
+                                choice.selecting());
         if (bodyLength > shared.limits().maxBodyBytes()
                 || !shared.store().fits(placement.key(), meta, bodyLength)) {
             relay(received, bodyLength, Storability.Reason.TOO_LARGE);

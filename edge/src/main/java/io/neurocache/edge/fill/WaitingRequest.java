@@ -22,6 +22,9 @@ public interface WaitingRequest {
     /** Returns the cache key of the requested object. */
     String key();
 
+    /** Returns the identity of its route; 0 if it has none. */
+    long routeIdentity();
+
     /** Returns the request as the client sent it. */
     RequestHead head();
 

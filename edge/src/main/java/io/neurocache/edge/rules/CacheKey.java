@@ -16,12 +16,16 @@ import java.util.List;
  * <p>A purge names a page without its scheme, {@code //host/path?query}, and covers both http and
  * https.
  *
- * <p>Some routes have their own copies of objects; what distinguishes them follows a {@code #},
- * which no request target contains.
+ * <p>A key says nothing about a route: stored responses carry its identity. Routes that apply only
+ * to some requests for a URL share a second key for it ({@link #conditional}), so that they do not
+ * displace the response for everyone else. A purge of the URL covers both, whatever the routes are.
  */
 public final class CacheKey {
     private static final String SLASHES = "//";
-    private static final char VARIANT = '#';
+
+    /** No request target contains a number sign. */
+    private static final String CONDITIONAL = "#conditional";
+
     private static final String HTTP = "http:";
     private static final String HTTPS = "https:";
 
@@ -43,8 +47,7 @@ public final class CacheKey {
 
     /** Returns the path and query in the name of a page, with or without a scheme. */
     public static String target(String page) {
-        int variant = page.indexOf(VARIANT);
-        return page.substring(pathIndex(page), variant < 0 ? page.length() : variant);
+        return unconditional(page).substring(pathIndex(page));
     }
 
     private static int pathIndex(String page) {
@@ -55,14 +58,19 @@ public final class CacheKey {
         return path;
     }
 
-    /** Returns the key of a route's own copy of an object. */
-    public static String withVariant(String key, String variant) {
-        return key + VARIANT + variant;
+    /** Returns the second key of an object, for routes with conditions. */
+    public static String conditional(String key) {
+        return key + CONDITIONAL;
     }
 
-    /** Returns whether a key is that of a route's own copy. */
-    public static boolean isVariant(String key) {
-        return key.indexOf(VARIANT) >= 0;
+    /** Returns whether a key is a result of {@link #conditional}. */
+    public static boolean isConditional(String key) {
+        return key.endsWith(CONDITIONAL);
+    }
+
+    /** Returns the first key of an object, given either of the two. */
+    public static String unconditional(String key) {
+        return isConditional(key) ? key.substring(0, key.length() - CONDITIONAL.length()) : key;
     }
 
     /**
@@ -110,15 +118,17 @@ public final class CacheKey {
     }
 
     /**
-     * Returns the key of the fetch that a request may share with others: the cache key, and the
-     * request's values of the fields that select a variant.
+     * Returns the key of the fetch that a request may share with others: the cache key, the
+     * identity of its route, and its values of the fields that select a variant.
      *
      * @param vary the selecting fields of any response under the key
      */
-    public static String ofFetch(String key, VaryKey vary, Fields request) {
-        return vary.names().isEmpty()
-                ? key
-                : key + '\n' + String.join("\n", VaryKey.valuesOf(vary.names(), request));
+    public static String ofFetch(String key, long route, VaryKey vary, Fields request) {
+        return key
+                + '\n'
+                + route
+                + '\n'
+                + String.join("\n", VaryKey.valuesOf(vary.names(), request));
     }
 
     /** Returns a key as bytes, for the slab. */

@@ -10,15 +10,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The responses stored under one cache key, distinguished by Vary (RFC 9111 §4.1). Immutable: safe
- * from any thread.
+ * The responses stored under one cache key, distinguished by their route and by Vary (RFC 9111
+ * §4.1). Immutable: safe from any thread.
  *
  * <p>Above {@link #MAX_VARIANTS} the oldest one is dropped and reported, so that a client that
  * invents field values cannot fill the cache with variants of one resource.
  *
- * <p>Encoded form, big-endian: version (1 byte), number of variants (2), then for each its id (8),
- * the time it was stored (8), the number of names (1), and for each name and value a length (2) and
- * ISO-8859-1 bytes. A CRC-32C (4) of all previous bytes comes last.
+ * <p>Encoded form, big-endian: version (1 byte), number of variants (2), then for each the identity
+ * of its route (8), its id (8), the time it was stored (8), the number of names (1), and for each
+ * name and value a length (2) and ISO-8859-1 bytes. A CRC-32C (4) of all previous bytes comes last.
  */
 public final class VariantSet {
 
@@ -28,7 +28,10 @@ public final class VariantSet {
     /** The empty set. */
     public static final VariantSet EMPTY = new VariantSet(List.of());
 
-    private static final byte VERSION = 1;
+    /** Stands for the identity of any route in a lookup. */
+    public static final long ANY_ROUTE = -1;
+
+    private static final byte VERSION = 2;
     private static final int CRC_BYTES = Integer.BYTES;
     private static final int HEADER_BYTES = 3;
     private static final int MAX_TEXT_BYTES = 0xffff;
@@ -42,10 +45,16 @@ public final class VariantSet {
     /**
      * One variant.
      *
+     * @param route the identity of the route that fetched it
      * @param variantId identifies the stored response
      * @param storedAtMillis when it was stored, in milliseconds since the epoch
      */
-    public record Variant(VaryKey key, long variantId, long storedAtMillis) {}
+    public record Variant(VaryKey key, long route, long variantId, long storedAtMillis) {
+        /** Returns whether it belongs to the route with an identity, or {@link #ANY_ROUTE}. */
+        public boolean isOf(long identity) {
+            return identity == route || identity == ANY_ROUTE;
+        }
+    }
 
     /**
      * The result of adding a variant.
@@ -73,8 +82,8 @@ public final class VariantSet {
         return variants;
     }
 
-    /** Returns the most recent variant that matches a request, or null. */
-    public @Nullable Variant match(Fields request) {
+    /** Returns the most recent variant of a route that matches a request, or null. */
+    public @Nullable Variant match(long route, Fields request) {
         List<String> names = List.of();
         List<String> presented = List.of();
         for (Variant variant : variants) {
@@ -83,21 +92,24 @@ public final class VariantSet {
                 names = key.names();
                 presented = VaryKey.valuesOf(names, request);
             }
-            if (key.values().equals(presented)) {
+            if (variant.isOf(route) && key.values().equals(presented)) {
                 return variant;
             }
         }
         return null;
     }
 
-    /** Returns the set with an added variant, which replaces any with the same key or id. */
+    /**
+     * Returns the set with an added variant, which replaces any with the same id, or route and key.
+     */
     public Addition with(Variant added) {
         List<Variant> kept = new ArrayList<>(variants.size() + 1);
         List<Variant> dropped = new ArrayList<>(1);
         kept.add(added);
         for (Variant variant : variants) {
             boolean replaced =
-                    variant.key().equals(added.key()) || variant.variantId() == added.variantId();
+                    (variant.isOf(added.route()) && variant.key().equals(added.key()))
+                            || variant.variantId() == added.variantId();
             (replaced || kept.size() == MAX_VARIANTS ? dropped : kept).add(variant);
         }
         kept.sort((one, other) -> Long.compare(other.storedAtMillis(), one.storedAtMillis()));
@@ -114,7 +126,7 @@ public final class VariantSet {
     public byte[] encode() {
         int size = HEADER_BYTES + CRC_BYTES;
         for (Variant variant : variants) {
-            size += 2 * Long.BYTES + 1;
+            size += 3 * Long.BYTES + 1;
             for (int i = 0; i < variant.key().names().size(); i++) {
                 size += 2 * Short.BYTES;
                 size += variant.key().names().get(i).length();
@@ -131,7 +143,9 @@ public final class VariantSet {
     }
 
     private static void encode(Variant variant, ByteBuffer buffer) {
-        buffer.putLong(variant.variantId()).putLong(variant.storedAtMillis());
+        buffer.putLong(variant.route())
+                .putLong(variant.variantId())
+                .putLong(variant.storedAtMillis());
         VaryKey key = variant.key();
         buffer.put((byte) key.names().size());
         for (int i = 0; i < key.names().size(); i++) {
@@ -180,6 +194,7 @@ public final class VariantSet {
     }
 
     private static Variant decodeVariant(ByteBuffer buffer) {
+        long route = buffer.getLong();
         long variantId = buffer.getLong();
         long storedAtMillis = buffer.getLong();
         int count = Byte.toUnsignedInt(buffer.get());
@@ -189,7 +204,7 @@ public final class VariantSet {
             names.add(decodeText(buffer));
             values.add(decodeText(buffer));
         }
-        return new Variant(new VaryKey(names, values), variantId, storedAtMillis);
+        return new Variant(new VaryKey(names, values), route, variantId, storedAtMillis);
     }
 
     private static String decodeText(ByteBuffer buffer) {

@@ -210,6 +210,17 @@ public final class StoredHead {
                         ORIGINAL);
     }
 
+    /**
+     * Returns whether an encoded head may be used for the route with an identity: that route has
+     * fetched it, or a client has PUT it.
+     */
+    static boolean isOf(MemorySegment meta, long route) {
+        return meta.byteSize() >= TAGS_AT
+                && (meta.get(LONG, ORIGINS_AT) == route
+                        || (meta.get(ValueLayout.JAVA_BYTE, 1) & ~CACHE_STATUS_BIT & 0xFF)
+                                == Provenance.UPLOAD.code);
+    }
+
     private static int tagCount(MemorySegment meta) {
         return meta.get(ValueLayout.JAVA_BYTE, TAG_COUNT_AT) & 0xFF;
     }

@@ -87,7 +87,9 @@ public final class StoredObjects implements AutoCloseable {
         int found = 0;
         for (String name : purge.names()) {
             for (String key : CacheKey.keysCoveredBy(name)) {
-                if (purge.isSoft() ? exists(key) : variants.purge(key, index)) {
+                if (purge.isSoft()
+                        ? exists(key) || exists(CacheKey.conditional(key))
+                        : variants.purge(key, index)) {
                     found++;
                 }
             }

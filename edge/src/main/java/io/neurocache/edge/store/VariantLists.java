@@ -7,8 +7,6 @@ import io.neurocache.slab.Slab;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +27,17 @@ final class VariantLists {
     }
 
     /** Finds the response for a request. Returns a handle with a reference or {@link Slab#NONE}. */
-    long acquire(byte[] key, Fields request) {
+    long acquire(byte[] key, long route, Fields request) {
         long handle = store.acquire(key);
-        if (handle == Slab.NONE || !isList(handle)) {
+        if (handle == Slab.NONE) {
             return handle;
         }
-        VariantSet.@Nullable Variant chosen = read(handle).match(request);
+        MemorySegment meta = store.slab().meta(handle);
+        boolean isList = isList(meta);
+        if (!isList && (route == VariantSet.ANY_ROUTE || StoredHead.isOf(meta, route))) {
+            return handle;
+        }
+        VariantSet.@Nullable Variant chosen = isList ? read(handle).match(route, request) : null;
         if (chosen != null) {
             // Using a variant counts as using its list.
             store.served(handle);
@@ -45,18 +48,14 @@ final class VariantLists {
                 : store.acquire(StoredKey.ofVariant(key, chosen.variantId()));
     }
 
-    /** Finds the latest response under a key, whatever request it is for. */
-    long acquireAny(byte[] key) {
-        List<VariantSet.Variant> variants = of(key).variants();
-        if (variants.isEmpty()) {
-            return acquire(key, Fields.EMPTY);
+    /** Finds the latest response of a route under a key, whatever request it is for. */
+    long acquireAny(byte[] key, long route) {
+        for (VariantSet.Variant variant : of(key).variants()) {
+            if (variant.isOf(route)) {
+                return store.acquire(StoredKey.ofVariant(key, variant.variantId()));
+            }
         }
-        long latest =
-                variants.stream()
-                        .max(Comparator.comparingLong(VariantSet.Variant::storedAtMillis))
-                        .orElseThrow()
-                        .variantId();
-        return store.acquire(StoredKey.ofVariant(key, latest));
+        return acquire(key, route, Fields.EMPTY);
     }
 
     /** Returns whether anything is stored under a key. */
@@ -71,7 +70,10 @@ final class VariantLists {
 
     /** Returns whether an object is a list of variants. */
     boolean isList(long handle) {
-        MemorySegment meta = store.slab().meta(handle);
+        return isList(store.slab().meta(handle));
+    }
+
+    private static boolean isList(MemorySegment meta) {
         return meta.byteSize() > 0 && meta.get(ValueLayout.JAVA_BYTE, 0) == LIST;
     }
 
@@ -99,7 +101,8 @@ final class VariantLists {
     void add(Variants.Placement placement, long nowMillis) {
         byte[] key = CacheKey.bytes(placement.cacheKey());
         VariantSet.Variant added =
-                new VariantSet.Variant(placement.vary(), placement.variantId(), nowMillis);
+                new VariantSet.Variant(
+                        placement.vary(), placement.route(), placement.variantId(), nowMillis);
         VariantSet.Addition addition = of(key).with(added);
         addition.dropped().forEach(old -> remove(key, old));
         VariantSet set = addition.set();

@@ -16,12 +16,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Stored responses by cache key and selecting fields (RFC 9111 §4.1).
+ * Stored responses by cache key, route and selecting fields (RFC 9111 §4.1). A lookup never finds
+ * the response of another route.
  *
  * <p>A response without Vary is stored under the cache key. One with Vary is stored under a key of
  * its own, and the cache key holds a list of these variants, which is an object without a body.
  * Keys without variants therefore cost one lookup, and a purge removes one object: a variant that
- * is not on a list cannot be found.
+ * is not on a list cannot be found. A {@linkplain CacheKey#conditional conditional} key always
+ * holds a list, because several routes use it at the same time.
  *
  * <p>Safe from any thread. Changes to a key hold one of a few striped locks, for a lookup and an
  * insertion; lookups take no lock.
@@ -53,10 +55,11 @@ public final class Variants {
      * Where to store a response.
      *
      * @param cacheKey the key that clients request
+     * @param route the identity of the route that fetched it
      * @param vary the selecting request fields and their values
-     * @param variantId identifies the variant; 0 if the response has no Vary
+     * @param variantId identifies the variant; 0 if the response is stored under the cache key
      */
-    public record Placement(String cacheKey, VaryKey vary, long variantId) {
+    public record Placement(String cacheKey, long route, VaryKey vary, long variantId) {
         /** Returns the key in the slab. */
         public byte[] key() {
             byte[] key = CacheKey.bytes(cacheKey);
@@ -70,26 +73,30 @@ public final class Variants {
     }
 
     /** Chooses where to store a response, whose Vary must be usable. */
-    public Placement place(String cacheKey, Fields request, Fields response) {
+    public Placement place(String cacheKey, long route, Fields request, Fields response) {
         VaryKey vary = VaryKey.of(response, request);
         long id =
-                vary.names().isEmpty()
+                vary.names().isEmpty() && !CacheKey.isConditional(cacheKey)
                         ? 0
                         : ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE;
-        return new Placement(cacheKey, vary, id);
-    }
-
-    /** Finds the response for a request. Returns a handle with a reference or {@link Slab#NONE}. */
-    public long acquire(byte[] key, Fields request) {
-        return lists.acquire(key, request);
+        return new Placement(cacheKey, route, vary, id);
     }
 
     /**
-     * Finds a response that is stored under a key, whatever request it is for. Returns a handle
-     * with a reference or {@link Slab#NONE}.
+     * Finds the response for a request. Returns a handle with a reference or {@link Slab#NONE}.
+     *
+     * @param route the identity of its route, 0 if it has none; or {@link VariantSet#ANY_ROUTE}
      */
-    public long acquireAny(String cacheKey) {
-        return lists.acquireAny(CacheKey.bytes(cacheKey));
+    public long acquire(String cacheKey, long route, Fields request) {
+        return lists.acquire(CacheKey.bytes(cacheKey), route, request);
+    }
+
+    /**
+     * Finds a response of a route that is stored under a key, whatever request it is for. Returns a
+     * handle with a reference or {@link Slab#NONE}.
+     */
+    public long acquireAny(String cacheKey, long route) {
+        return lists.acquireAny(CacheKey.bytes(cacheKey), route);
     }
 
     /** Returns how many responses are stored under a key, as far as known. */
@@ -313,14 +320,19 @@ public final class Variants {
     }
 
     /**
-     * Removes what is stored under a key as of before a purge. Newer objects stay, because the last
-     * entries of the log are applied again after a restart.
+     * Removes what any route has stored for a key as of before a purge. Newer objects stay, because
+     * the last entries of the log are applied again after a restart.
      *
      * @param index of the purge; {@link Long#MAX_VALUE} to remove everything, which does not affect
      *     a PUT in progress
      * @return whether anything was removed
      */
     public boolean purge(String cacheKey, long index) {
+        boolean hadConditional = purgeOne(CacheKey.conditional(cacheKey), index);
+        return purgeOne(cacheKey, index) || hadConditional;
+    }
+
+    private boolean purgeOne(String cacheKey, long index) {
         byte[] key = CacheKey.bytes(cacheKey);
         ReentrantLock lock = lock(cacheKey);
         lock.lock();

@@ -3,8 +3,8 @@ package io.neurocache.edge.write;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Conditional;
+import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,8 @@ final class WritePreconditions {
         if (lockMode() == KeyLocks.Mode.SHARED) {
             return true;
         }
-        long handle = shared.variants().acquire(CacheKey.bytes(key), exchange.request().fields());
+        long handle =
+                shared.variants().acquire(key, VariantSet.ANY_ROUTE, exchange.request().fields());
         if (handle == Slab.NONE) {
             return holdsFor(null);
         }

@@ -149,8 +149,8 @@ final class RouteKeysTest {
         Conditions beta = new Conditions(List.of(), null, NamedPattern.parse("beta=a b"), null);
         Route route = route(beta, KeyNormalizer.NONE);
 
-        assertEquals("https://a/p#cookie+beta%3Da+b", route.pageKey("https", "a", "/p"));
-        assertEquals("a.js#cookie+beta%3Da+b", route.variantOf("a.js"));
+        assertEquals("https://a/p#conditional", route.pageKey("https", "a", "/p"));
+        assertEquals("a.js#conditional", route.variantOf("a.js"));
     }
 
     @Test
@@ -174,13 +174,10 @@ final class RouteKeysTest {
                         List.of());
 
         assertEquals(
-                List.of(
-                        "//www.a.example/p?utm_x=1&a",
-                        "//a.example/p?a#cookie+beta",
-                        "//a.example/p?a"),
+                List.of("//www.a.example/p?utm_x=1&a", "//a.example/p?a"),
                 routes.keysOf("https://WWW.a.example/p?utm_x=1&a"));
         assertEquals(List.of("//a.example/img/a"), routes.keysOf("http://a.example/img/a"));
-        assertEquals(List.of("a.js", "a.js#cookie+beta"), routes.keysOf("a.js"));
+        assertEquals(List.of("a.js"), routes.keysOf("a.js"));
         assertEquals("https://a.example/x/", routes.prefixOf("//www.a.example/x/"));
         assertEquals("//b.example/x/", routes.prefixOf("//b.example/x/"));
     }

@@ -114,7 +114,7 @@ class Rfc9111VaryTest {
     }
 
     private static Variant variant(String foo, long id, long storedAt) {
-        return new Variant(key("Foo", "Foo", foo), id, storedAt);
+        return new Variant(key("Foo", "Foo", foo), 1, id, storedAt);
     }
 
     private static VariantSet set(Variant... variants) {
@@ -126,7 +126,7 @@ class Rfc9111VaryTest {
     }
 
     private static @Nullable Long matchId(VariantSet set, String... fields) {
-        Variant match = set.match(Fields.of(fields));
+        Variant match = set.match(1, Fields.of(fields));
         return match == null ? null : match.variantId();
     }
 
@@ -145,8 +145,8 @@ class Rfc9111VaryTest {
         VariantSet set =
                 set(
                         variant("1", 10, 5),
-                        new Variant(VaryKey.ANY, 30, 9),
-                        new Variant(key("Bar"), 20, 7));
+                        new Variant(VaryKey.ANY, 1, 30, 9),
+                        new Variant(key("Bar"), 1, 20, 7));
         assertEquals(30, matchId(set, "Foo", "1"));
         assertEquals(20, matchId(set.without(30), "Foo", "1"));
         assertEquals(10, matchId(set.without(30).without(20), "Foo", "1"));
@@ -179,8 +179,8 @@ class Rfc9111VaryTest {
         VariantSet set =
                 set(
                         variant("1", -10, 1),
-                        new Variant(VaryKey.ANY, Long.MAX_VALUE, Long.MIN_VALUE),
-                        new Variant(key("A, B", "A", "\u00fc"), 3, 3));
+                        new Variant(VaryKey.ANY, 1, Long.MAX_VALUE, Long.MIN_VALUE),
+                        new Variant(key("A, B", "A", "\u00fc"), 1, 3, 3));
         assertEquals(new Valid(set), VariantSet.decode(set.encode()));
         assertEquals(new Valid(VariantSet.EMPTY), VariantSet.decode(VariantSet.EMPTY.encode()));
         assertNotEquals(set, VariantSet.EMPTY);

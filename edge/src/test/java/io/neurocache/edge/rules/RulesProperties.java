@@ -230,8 +230,8 @@ class RulesProperties {
         for (int i = 0; i < values.size(); i++) {
             Fields request = Fields.of("Foo", "v" + values.get(i));
             VaryKey key = VaryKey.of(Fields.of("Vary", "Foo"), request);
-            set = set.with(new Variant(key, i, i)).set();
-            Variant match = set.match(request);
+            set = set.with(new Variant(key, 1, i, i)).set();
+            Variant match = set.match(1, request);
             assertNotNull(match);
             assertEquals(i, match.variantId());
             assertTrue(set.variants().size() <= VariantSet.MAX_VARIANTS);

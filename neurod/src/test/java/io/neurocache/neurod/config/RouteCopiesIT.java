@@ -1,0 +1,149 @@
+package io.neurocache.neurod.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Stored responses belong to their route, and a purge of a URL covers those of all routes. */
+class RouteCopiesIT {
+    private static final String HOST = "a.example";
+    private static final String WWW = "www.a.example";
+    private static final String BETA = "Cookie: beta=1";
+    private static final String BETA_ROUTE = "routes: [{ cookie: beta, origin: NEW }]";
+
+    @TempDir Path folder;
+
+    private final AtomicInteger version = new AtomicInteger(1);
+    private final FakeOrigin live = origin("live");
+    private final FakeOrigin other = origin("new");
+
+    @AfterEach
+    void stop() {
+        live.close();
+        other.close();
+    }
+
+    /** Starts an origin that confirms any date, as one with older files does. */
+    private FakeOrigin origin(String name) {
+        return FakeOrigin.start(
+                FakeOrigin.each((request, with) -> with.send(answer(name, request))));
+    }
+
+    private String answer(String name, Conversation.Request request) {
+        String body = name + " " + version.get();
+        return request.field("If-Modified-Since") != null
+                ? "HTTP/1.1 304 Not Modified\r\n\r\n"
+                : FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: max-age=600",
+                        "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT",
+                        "Content-Length: " + body.length(),
+                        "",
+                        body);
+    }
+
+    private Routes routes(String yaml) throws Exception {
+        String text =
+                yaml.replace("LIVE", '"' + live.address().toString() + '"')
+                        .replace("NEW", '"' + other.address().toString() + '"');
+        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+    }
+
+    private Routes site(String keys) throws Exception {
+        return routes(
+                "sites: [{ hosts: [" + HOST + ", " + WWW + "], origin: LIVE, " + keys + " }]");
+    }
+
+    private static String get(EdgeRig rig, String host, String target, String... fields)
+            throws IOException {
+        String response = rig.ask("GET", host, target, fields);
+        return response.substring(response.indexOf("\r\n\r\n") + 4);
+    }
+
+    @Test
+    void routesOfOneUrlKeepTheirCopiesSideBySide() throws Exception {
+        String keys =
+                "share-hosts: on, routes: [{ host: "
+                        + WWW
+                        + ", origin: NEW }, { cookie: beta, origin: LIVE, ttl: 1h }, { cookie:"
+                        + " gamma, origin: LIVE, ttl: 1h }]";
+        try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
+            for (int round = 0; round < 2; round++) {
+                assertEquals("new 1", get(rig, WWW, "/p"));
+                assertEquals("live 1", get(rig, HOST, "/p"));
+                version.set(2);
+                assertEquals("live 2", get(rig, HOST, "/p", BETA));
+                version.set(3);
+                assertEquals("live 3", get(rig, HOST, "/p", "Cookie: gamma=1"));
+            }
+            assertEquals(4, live.requests().size() + other.requests().size());
+        }
+    }
+
+    @Test
+    void theResponseOfAnotherRouteIsNotValidated() throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site("routes: [{ path: /p, origin: NEW }]"))) {
+            assertEquals("new 1", get(rig, HOST, "/p"));
+            rig.edge().replaceRoutes(site(""));
+            assertEquals("live 1", get(rig, HOST, "/p"));
+            assertNull(live.requests().getFirst().field("If-Modified-Since"));
+        }
+    }
+
+    @Test
+    void aResponseIsNotServedOnceItHasNoRoute() throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site("allow: 127.0.0.1"))) {
+            assertEquals("live 1", get(rig, HOST, "/p"));
+            rig.edge().replaceRoutes(Routes.NONE);
+            assertTrue(rig.ask("GET", HOST, "/p").startsWith("HTTP/1.1 404"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"API", "DELETE", "PURGE", "POST"})
+    void aPurgeCoversARouteThatComesBack(String how) throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site(BETA_ROUTE))) {
+            assertEquals("new 1", get(rig, HOST, "/p", BETA));
+            rig.edge().replaceRoutes(site("purge-from: 127.0.0.1"));
+            version.set(2);
+            purge(rig, how, HOST, "/p");
+            rig.edge().replaceRoutes(site(BETA_ROUTE));
+            assertEquals("new 2", get(rig, HOST, "/p", BETA));
+        }
+    }
+
+    @Test
+    void aSoftPurgeCoversRoutesWithConditions() throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site(BETA_ROUTE))) {
+            get(rig, HOST, "/p", BETA);
+            rig.send("POST", "/purge", "{\"keys\":[\"https://a.example/p\"],\"soft\":true}");
+            get(rig, HOST, "/p", BETA);
+            assertEquals(2, other.requests().size());
+        }
+    }
+
+    private static void purge(EdgeRig rig, String how, String host, String target)
+            throws Exception {
+        String url = "https://" + host + target;
+        switch (how) {
+            case "API" -> rig.send("POST", "/purge", "{\"keys\":[\"" + url + "\"]}");
+            case "PREFIX" -> rig.send("POST", "/purge", "{\"prefix\":\"https://" + host + "/\"}");
+            case "DELETE" -> rig.send("DELETE", "/cache/" + url, "");
+            default -> rig.ask(how, host, target);
+        }
+    }
+}
