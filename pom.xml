@@ -103,6 +103,8 @@
     <build.folder>target</build.folder>
     <!-- Integration tests that only -Pfull runs. -->
     <excluded.tests>**/*SlowIT.java</excluded.tests>
+    <!-- Tests that run a program which a machine may lack or have in any version. Only -Pfull runs them. -->
+    <excludedGroups>programs</excludedGroups>
     <!-- -DskipWeb builds without the dashboard. -->
     <skipWeb>false</skipWeb>
     <skipWebTests>false</skipWebTests>
@@ -634,6 +636,7 @@
       </modules>
       <properties>
         <excluded.tests>none</excluded.tests>
+        <excludedGroups />
         <integration.jit />
         <skipBrowserTests>false</skipBrowserTests>
       </properties>

@@ -44,6 +44,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +160,7 @@ class ClientCertificatesIT {
     /** With OpenSSL, because Java resumes a session only with the name for which it was made. */
     @ParameterizedTest
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
+    @Tag("programs")
     void theSessionOfAnotherHostIsNotEnough(String protocol) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "openssl is not installed");
         String session = folder.resolve("session").toString();

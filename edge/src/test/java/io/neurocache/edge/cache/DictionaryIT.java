@@ -3,18 +3,15 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.Await;
-import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.ByteArrayInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,31 +19,22 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A redeployed script is sent as the difference to the version that the browser has. */
 class DictionaryIT {
     private static final String OLD = "/assets/app.3f2a1.js";
     private static final String NEW = "/assets/app.9b1c0.js";
-    private static final String OLD_BY_QUERY = "/app.js?v=1";
-    private static final String NEW_BY_QUERY = "/app.js?v=2";
-    private static final int MAX_BYTES_ON_THE_WIRE = 3_000;
+    static final int MAX_BYTES_ON_THE_WIRE = 3_000;
 
     @TempDir Path folder;
     private FakeOrigin origin;
@@ -54,7 +42,7 @@ class DictionaryIT {
     private HttpClient client;
 
     /** A script of 300 KB that compresses like real ones, with some lines changed per version. */
-    private static String bundle(int version) {
+    static String bundle(int version) {
         Random random = new Random(1);
         StringBuilder text = new StringBuilder("var bundleVersion = " + version + ";\n");
         for (int i = 0; text.length() < 300_000; i++) {
@@ -66,43 +54,13 @@ class DictionaryIT {
         return text.toString();
     }
 
-    /** Returns a page that loads two scripts in turn and reports how many bytes that took. */
-    private static String page(String before, String after) {
-        return """
-        <!doctype html><title>test</title><script type="module">
-        const load = src => new Promise((resolve, reject) => {
-          const script = document.createElement("script");
-          Object.assign(script, { src, onload: resolve, onerror: reject });
-          document.head.append(script);
-        });
-        const bytes = src =>
-          performance.getEntriesByName(new URL(src, location))[0].encodedBodySize;
-        try {
-          await load("%s");
-          const before = bundleVersion;
-          // The browser stores the dictionary after it has run the script.
-          await new Promise(resolve => setTimeout(resolve, 1000));
-          await load("%s");
-          fetch(`/result/${before}/${bundleVersion}/${bytes("%s")}/${bytes("%s")}`);
-        } catch (error) {
-          fetch("/result/failed");
-        }
-        </script>
-        """
-                .formatted(before, after, before, after);
+    private static String responseTo(String target) {
+        return response("text/javascript", bundle(target.equals(OLD) ? 1 : 2));
     }
 
-    private static String responseTo(String target) {
-        boolean isScript = target.contains("app.");
-        boolean isOld = target.equals(OLD) || target.equals(OLD_BY_QUERY);
-        String body =
-                isScript
-                        ? bundle(isOld ? 1 : 2)
-                        : target.equals("/query")
-                                ? page(OLD_BY_QUERY, NEW_BY_QUERY)
-                                : page(OLD, NEW);
+    static String response(String type, String body) {
         return "HTTP/1.1 200 OK\r\nCache-Control: max-age=31536000\r\nETag: \"1\"\r\nContent-Type: "
-                + (isScript ? "text/javascript" : "text/html")
+                + type
                 + "\r\nContent-Length: "
                 + body.length()
                 + "\r\n\r\n"
@@ -209,64 +167,5 @@ class DictionaryIT {
                         "Available-Dictionary",
                         offer(old));
         assertEquals("br", field(response, "Content-Encoding"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "/, " + OLD + ", " + NEW,
-        "/query, " + OLD_BY_QUERY + ", " + NEW_BY_QUERY,
-    })
-    void chromiumLoadsARedeployedBundleInThreeKilobytes(String page, String before, String after)
-            throws Exception {
-        Path browser = browser();
-        assumeTrue(browser != null, "no Chromium");
-        deploy(before, after);
-        Process process =
-                new ProcessBuilder(
-                                String.valueOf(browser),
-                                "--headless",
-                                "--no-sandbox",
-                                "--disable-gpu",
-                                "--ignore-certificate-errors",
-                                "--remote-debugging-port=0",
-                                "--user-data-dir=" + folder.resolve("profile"),
-                                "https://localhost:" + rig.port() + page)
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("browser.log").toFile())
-                        .start();
-        try {
-            Await.until(() -> !result().isEmpty(), () -> "the page reports nothing");
-        } finally {
-            List<ProcessHandle> children = process.descendants().toList();
-            process.destroyForcibly().waitFor();
-            children.forEach(ProcessHandle::destroyForcibly);
-            children.forEach(child -> child.onExit().join());
-        }
-        Matcher result = Pattern.compile("/result/1/2/(\\d+)/(\\d+)").matcher(result());
-        assertTrue(result.matches(), result());
-        assertTrue(Integer.parseInt(result.group(1)) > 30_000, result());
-        assertTrue(Integer.parseInt(result.group(2)) < MAX_BYTES_ON_THE_WIRE, result());
-    }
-
-    private String result() {
-        return origin.requests().stream()
-                .map(Conversation.Request::target)
-                .filter(target -> target.startsWith("/result"))
-                .findFirst()
-                .orElse("");
-    }
-
-    /** Finds Chromium in the same way as the tests of the dashboard. */
-    private static @Nullable Path browser() {
-        String named = System.getenv("CHROMIUM");
-        return named != null
-                ? Path.of(named)
-                : Stream.of("chromium", "chromium-browser", "google-chrome")
-                        .flatMap(name ->
-                                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                                        .map(directory -> Path.of(directory, name)))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .orElse(null);
     }
 }

@@ -24,6 +24,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +111,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("programs")
     void metricsAreNamedAsPrometheusExpects() throws Exception {
         List<String> types =
                 prometheus().lines().filter(line -> line.startsWith("# TYPE")).toList();
@@ -135,6 +137,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("programs")
     void theRulesFireAsTheirTestsSay() throws Exception {
         promtool("", "check", "rules", MONITORING.resolve("alerts.yaml").toString());
         promtool("", "test", "rules", MONITORING.resolve("alerts.test.yaml").toString());

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class LogFilesTest {
     }
 
     @Test
+    @Tag("programs")
     void zstdIsUnpackedByItsProgram() throws IOException, InterruptedException {
         Path log = write("access.log", line(1, "/a"));
         Path packed = folder.resolve("access.log.zst");

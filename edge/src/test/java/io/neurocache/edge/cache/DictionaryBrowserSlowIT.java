@@ -1,0 +1,167 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A real browser loads a redeployed script as the difference to the version that it has. */
+class DictionaryBrowserSlowIT {
+    private static final String OLD = "/assets/app.3f2a1.js";
+    private static final String NEW = "/assets/app.9b1c0.js";
+    private static final String OLD_BY_QUERY = "/app.js?v=1";
+    private static final String NEW_BY_QUERY = "/app.js?v=2";
+
+    @TempDir Path folder;
+    private FakeOrigin origin;
+    private EdgeRig rig;
+
+    /** Returns a page that loads two scripts in turn and reports how many bytes that took. */
+    private static String page(String before, String after) {
+        return """
+        <!doctype html><title>test</title><script type="module">
+        const load = src => new Promise((resolve, reject) => {
+          const script = document.createElement("script");
+          Object.assign(script, { src, onload: resolve, onerror: reject });
+          document.head.append(script);
+        });
+        const bytes = src =>
+          performance.getEntriesByName(new URL(src, location))[0].encodedBodySize;
+        try {
+          await load("%s");
+          const before = bundleVersion;
+          // The browser stores the dictionary after it has run the script.
+          await new Promise(resolve => setTimeout(resolve, 1000));
+          await load("%s");
+          fetch(`/result/${before}/${bundleVersion}/${bytes("%s")}/${bytes("%s")}`);
+        } catch (error) {
+          fetch("/result/failed");
+        }
+        </script>
+        """
+                .formatted(before, after, before, after);
+    }
+
+    private static String responseTo(String target) {
+        if (target.contains("app.")) {
+            boolean isOld = target.equals(OLD) || target.equals(OLD_BY_QUERY);
+            return DictionaryIT.response("text/javascript", DictionaryIT.bundle(isOld ? 1 : 2));
+        }
+        String page = target.equals("/query") ? page(OLD_BY_QUERY, NEW_BY_QUERY) : page(OLD, NEW);
+        return DictionaryIT.response("text/html", page);
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        origin =
+                FakeOrigin.start(
+                        FakeOrigin.each(
+                                (request, with) -> with.send(responseTo(request.target()))));
+        Route site = Route.ofSite(Glob.of("**"), List.of(origin.address()));
+        rig = EdgeRig.start(folder, new Routes(List.of(site)));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        rig.close();
+        origin.close();
+    }
+
+    /** Requests a version as another visitor does, and waits until it is compressed. */
+    private void deploy(String path, int version) throws Exception {
+        URI uri = URI.create("https://localhost:" + rig.port() + path);
+        try (var client = HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build()) {
+            client.send(
+                    HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
+        }
+        Await.until(
+                () -> rig.edge().counters().compressed.sum() == version, () -> "not compressed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/, " + OLD + ", " + NEW,
+        "/query, " + OLD_BY_QUERY + ", " + NEW_BY_QUERY,
+    })
+    void chromiumLoadsARedeployedBundleInThreeKilobytes(String page, String before, String after)
+            throws Exception {
+        Path browser = browser();
+        assumeTrue(browser != null, "no Chromium");
+        deploy(before, 1);
+        deploy(after, 2);
+        Process process =
+                new ProcessBuilder(
+                                String.valueOf(browser),
+                                "--headless",
+                                "--no-sandbox",
+                                "--disable-gpu",
+                                // After a certificate error, Chromium uses no dictionaries.
+                                "--ignore-certificate-errors-spki-list="
+                                        + rig.edge().certificates().own().publicKeySha256(),
+                                "--remote-debugging-port=0",
+                                "--user-data-dir=" + folder.resolve("profile"),
+                                "https://localhost:" + rig.port() + page)
+                        .redirectErrorStream(true)
+                        .redirectOutput(folder.resolve("browser.log").toFile())
+                        .start();
+        try {
+            Await.until(() -> !result().isEmpty(), () -> "the page reports nothing");
+        } finally {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.destroyForcibly().waitFor();
+            children.forEach(ProcessHandle::destroyForcibly);
+            children.forEach(child -> child.onExit().join());
+        }
+        Matcher result = Pattern.compile("/result/1/2/(\\d+)/(\\d+)").matcher(result());
+        assertTrue(result.matches(), result());
+        assertTrue(Integer.parseInt(result.group(1)) > 30_000, result());
+        assertTrue(
+                Integer.parseInt(result.group(2)) < DictionaryIT.MAX_BYTES_ON_THE_WIRE, result());
+    }
+
+    private String result() {
+        return origin.requests().stream()
+                .map(Conversation.Request::target)
+                .filter(target -> target.startsWith("/result"))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Finds Chromium in the same way as the tests of the dashboard. */
+    private static @Nullable Path browser() {
+        String named = System.getenv("CHROMIUM");
+        return named != null
+                ? Path.of(named)
+                : Stream.of("chromium", "chromium-browser", "google-chrome")
+                        .flatMap(name ->
+                                Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                                        .map(directory -> Path.of(directory, name)))
+                        .filter(Files::isExecutable)
+                        .findFirst()
+                        .orElse(null);
+    }
+}
