@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>Confined to the exchange's event loop.
  */
 final class BodySender implements Exchange.Listener {
-    /** The maximum size of a write: keeps a socket busy without monopolizing the event loop. */
-    static final int CHUNK_BYTES = 256 * 1024;
+    /** The maximum size of a write. With TLS, a client that stalls holds a copy of it. */
+    static final int CHUNK_BYTES = 32 * 1024;
 
     private final Exchange exchange;
     private final BodyReader source;

@@ -175,7 +175,7 @@ public final class Responder {
         Exchange exchange = response.exchange();
         ByteBuf bytes =
                 exchange.isWritable()
-                        ? response.selected().body().takeWhole(BodySender.CHUNK_BYTES)
+                        ? response.selected().body().takeWhole(2 * BodySender.CHUNK_BYTES)
                         : null;
         if (bytes == null) {
             return false;

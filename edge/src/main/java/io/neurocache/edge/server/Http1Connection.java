@@ -83,9 +83,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         return secure;
     }
 
+    /** A client that does not read its responses gets no more of them. */
     @Override
     public boolean wantsHead() {
-        return state == State.IDLE;
+        return state == State.IDLE && context().channel().isWritable();
     }
 
     @Override
@@ -120,6 +121,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (exchange != null && ctx.channel().isWritable()) {
             exchange.writable();
+        } else if (wantsHead()) {
+            resumeDecoder();
         }
         ctx.fireChannelWritabilityChanged();
     }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslContext;
@@ -11,6 +12,13 @@ import io.netty.handler.ssl.SslHandler;
 
 /** Adds the handlers of a protocol to a pipeline. Thread-safe. */
 final class ProtocolPipelines {
+    /**
+     * Lets a response of 64 KiB out in one flush. Without TLS more may wait, because the bytes are
+     * not copied.
+     */
+    private static final WriteBufferWaterMark TLS_WATER_MARK =
+            new WriteBufferWaterMark(32 << 10, 66 << 10);
+
     private final ServerContext serverContext;
 
     ProtocolPipelines(ServerContext serverContext) {
@@ -36,6 +44,7 @@ final class ProtocolPipelines {
                 contexts.sites() == null
                         ? newTls(contexts.own(), pipeline.channel().alloc(), serverContext.timeouts)
                         : new ServerNameHandler(serverContext, contexts);
+        pipeline.channel().config().setWriteBufferWaterMark(TLS_WATER_MARK);
         pipeline.addLast(tls, new Negotiated());
         return true;
     }

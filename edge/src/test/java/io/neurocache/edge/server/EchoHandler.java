@@ -34,6 +34,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class EchoHandler implements ExchangeHandler {
     final AtomicInteger handled = new AtomicInteger();
     final AtomicInteger completed = new AtomicInteger();
+
+    /** Requests that arrived while their connection was not writable. */
+    final AtomicInteger unwritable = new AtomicInteger();
+
+    /** Default responses after which the connection was not writable. */
+    final AtomicInteger filledBuffers = new AtomicInteger();
+
     public final AtomicInteger broken = new AtomicInteger();
     public final AtomicLong bytesPassed = new AtomicLong();
     private final java.util.Queue<Exchange> held =
@@ -42,6 +49,7 @@ public final class EchoHandler implements ExchangeHandler {
     @Override
     public void handle(Exchange exchange) {
         handled.incrementAndGet();
+        unwritable.addAndGet(exchange.isWritable() ? 0 : 1);
         RequestHead request = exchange.request();
         String target = request.target();
         exchange.setListener(new Ending());
@@ -73,7 +81,9 @@ public final class EchoHandler implements ExchangeHandler {
         } else if (target.equals("/throw")) {
             throw new IllegalStateException("thrown by the test's handler");
         } else {
-            text(exchange, 200, describe(exchange));
+            begin(exchange, 200, describe(exchange));
+            filledBuffers.addAndGet(exchange.isWritable() ? 0 : 1);
+            exchange.finish(Fields.EMPTY);
         }
     }
 
@@ -121,6 +131,11 @@ public final class EchoHandler implements ExchangeHandler {
     }
 
     static void text(Exchange exchange, int status, String text) {
+        begin(exchange, status, text);
+        exchange.finish(Fields.EMPTY);
+    }
+
+    private static void begin(Exchange exchange, int status, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         String block =
                 "Content-Type: text/plain\r\nX-Stored: yes\r\nContent-Length: "
@@ -133,7 +148,6 @@ public final class EchoHandler implements ExchangeHandler {
         if (!exchange.request().method().equals("HEAD")) {
             exchange.writeBody(Unpooled.wrappedBuffer(bytes));
         }
-        exchange.finish(Fields.EMPTY);
     }
 
     private class Ending implements Exchange.Listener {

@@ -213,6 +213,22 @@ final class TimeoutsIT {
         }
     }
 
+    @Test
+    void readsPipelinedRequestsOnlyAsFastAsTheClientReadsResponses() throws Exception {
+        start(withLongTimeouts());
+        int count = 1_000;
+        String large = "GET /" + "x".repeat(8_000) + " HTTP/1.1\r\nHost: a\r\n\r\n";
+        String last = "GET /last HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+        byte[] ahead = (large.repeat(count) + last).getBytes(StandardCharsets.ISO_8859_1);
+        try (RawClient client = new RawClient(server.server.address(), 8192)) {
+            Thread.ofVirtual().start(() -> trySend(client, ahead));
+            TestServer.await("a full socket", () -> server.handler.filledBuffers.get() > 0);
+            assertTrue(client.readToEnd().endsWith("/last"));
+            assertEquals(count + 1, server.handler.handled.get());
+            assertEquals(0, server.handler.unwritable.get());
+        }
+    }
+
     private static void trySend(RawClient client, byte[] bytes) {
         try {
             client.send(bytes);
