@@ -4,6 +4,7 @@ import io.netty.channel.ReflectiveChannelFactory;
 import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.client.OriginCounters;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginPool;
 import io.neurocache.edge.client.OriginStats;
@@ -399,6 +400,11 @@ public final class Edge implements LocalCache, AutoCloseable {
     /** Returns the calls to an address of an origin. */
     public OriginStats originStats(OriginAddress address) {
         return origins.stats(address);
+    }
+
+    /** Returns the counters of the calls to all origins. */
+    public OriginCounters originCounters() {
+        return origins.counters();
     }
 
     /** Returns the counters of the HTTP servers. */

@@ -48,8 +48,8 @@ class ArchitectureTest {
                     store: http rules coherence config insight eviction catalog
                     upstream: http rules coherence config insight exchange tls catalog client
                     compression: rules coherence insight store
-                    fill: http rules coherence config insight explain client store upstream \
-                          compression
+                    fill: http rules coherence config insight exchange explain client store \
+                          upstream compression
                     cache: http rules coherence config insight exchange traffic explain catalog client \
                            store upstream compression fill
                     write: http rules coherence config insight exchange catalog store upstream \

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.util.AttributeMap;
+import io.netty.util.DefaultAttributeMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.Visitor;
@@ -133,6 +135,11 @@ final class SimulatedClient implements Exchange {
     @Override
     public InetSocketAddress remoteAddress() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    }
+
+    @Override
+    public AttributeMap connection() {
+        return new DefaultAttributeMap();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.BodylessCall;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
@@ -87,6 +88,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
             OriginGroup group,
             RequestHead head,
             long bodyLength,
+            Caller caller,
             OriginListener listener) {
         return new Call(head, listener, false);
     }

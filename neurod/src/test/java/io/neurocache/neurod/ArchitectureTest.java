@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "dist", "test");
-    private static final int MAX_LINES = 400;
+    private static final int MAX_LINES = 800;
+    private static final int MAX_RAFT_LINES = 400;
 
     @Test
     void noFileIsLongerThanTheLimit() throws IOException {
@@ -31,7 +32,7 @@ class ArchitectureTest {
         assertEquals(Map.of(), tooLong, "split these files");
     }
 
-    /** Raft has a stricter limit: it includes tests, comments and blank lines. */
+    /** Raft has a stricter limit, which includes tests. */
     @Test
     void noFileOfRaftIsLongerThanTheLimitInAllLines() throws IOException {
         Map<Path, Integer> tooLong = new TreeMap<>();
@@ -40,7 +41,7 @@ class ArchitectureTest {
                 tooLong.put(PROJECT.relativize(file), Files.readAllLines(file).size());
             }
         }
-        tooLong.values().removeIf(lines -> lines <= MAX_LINES);
+        tooLong.values().removeIf(lines -> lines <= MAX_RAFT_LINES);
         assertEquals(Map.of(), tooLong, "split these files");
     }
 
@@ -64,21 +65,12 @@ class ArchitectureTest {
                             throws IOException {
                         String name = PROJECT.relativize(file).toString();
                         if (name.matches(".*\\.(java|tsx?)") && !name.contains(".gen.")) {
-                            lines.put(name, linesOfCode(file));
+                            lines.put(name, Files.readAllLines(file).size());
                         }
                         return FileVisitResult.CONTINUE;
                     }
                 });
         return lines;
-    }
-
-    /** Returns the number of lines that are neither blank nor a comment. */
-    private static int linesOfCode(Path file) throws IOException {
-        return (int)
-                Files.readAllLines(file).stream()
-                        .map(String::strip)
-                        .filter(line -> !line.isEmpty() && !line.matches("(//|/?\\*).*"))
-                        .count();
     }
 
     @Test

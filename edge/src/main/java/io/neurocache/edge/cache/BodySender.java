@@ -1,21 +1,43 @@
 package io.neurocache.edge.cache;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.Pins;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a body from the slab as fast as its client reads it. Writes while the exchange is writable,
- * then waits until it is again. A body that is still being received is followed as it grows. Bytes
- * are neither copied nor queued here, so a slow client costs only this instance.
+ * then waits until it is again. A body that is still being received is followed as it grows.
+ *
+ * <p>The object cannot be evicted meanwhile, so a client that takes long is charged for it ({@link
+ * Pins}). That ends with the exchange, when the last bytes may still be queued. These are copied,
+ * or a few unread bytes would pin a large object.
  *
  * <p>Confined to the exchange's event loop.
  */
 final class BodySender implements Exchange.Listener {
     /** The maximum size of a write. With TLS, a client that stalls holds a copy of it. */
     static final int CHUNK_BYTES = 32 * 1024;
+
+    /** Not less than what an exchange queues until it is no longer writable. */
+    private static final int TAIL_BYTES = 128 << 10;
+
+    /** The queued end of an object up to this size is not worth a copy. */
+    private static final int MAX_UNCOPIED_BYTES = 256 << 10;
+
+    /** What a fill may buffer for its readers if the body outgrows the slab. */
+    private static final int OVERFLOW_BYTES = 128 << 10;
+
+    /** Most responses end before they are charged, and so take no lock. */
+    private static final long PIN_MILLIS = 250;
 
     private final Exchange exchange;
     private final BodyReader source;
@@ -28,6 +50,8 @@ final class BodySender implements Exchange.Listener {
     private long sentOfPart;
     private boolean finished;
     private boolean closed;
+    private @Nullable Future<?> pinTimer;
+    private Pins.@Nullable Pin pin;
 
     /**
      * Creates a sender; {@link #progress} starts it.
@@ -58,6 +82,18 @@ final class BodySender implements Exchange.Listener {
                 return;
             }
         }
+        if (!finished && !closed && pinTimer == null) {
+            pinTimer = exchange.eventLoop().schedule(this::pin, PIN_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void pin() {
+        Object client = Budget.clientOf(exchange.visitor().address());
+        pin = source.pin(client, () -> exchange.eventLoop().execute(exchange::abort));
+        if (parts.getLast().length() == BodyPart.TO_THE_END) {
+            // If that fails, the exchange ends.
+            var _ = exchange.hold(OVERFLOW_BYTES);
+        }
     }
 
     /** Sends some of a part. Returns false if it has to wait for more bytes. */
@@ -76,7 +112,11 @@ final class BodySender implements Exchange.Listener {
             var bytes = source.read(position, (int) Math.min(readable, CHUNK_BYTES));
             sentOfPart += bytes.readableBytes();
             sentBytes.add(bytes.readableBytes());
-            exchange.writeBody(bytes);
+            boolean isSmall =
+                    state == BodyReader.State.COMPLETE
+                            && source.available() <= Math.min(MAX_UNCOPIED_BYTES, current.length());
+            boolean mayBeLast = readable <= TAIL_BYTES || parts.size() > 1;
+            exchange.writeBody(mayBeLast && !isSmall ? copy(bytes) : bytes);
         }
         boolean whole = state == BodyReader.State.COMPLETE && position >= source.available();
         if (whole || sentOfPart == current.length()) {
@@ -90,6 +130,14 @@ final class BodySender implements Exchange.Listener {
             exchange.abort();
         }
         return readable > 0;
+    }
+
+    private static ByteBuf copy(ByteBuf bytes) {
+        try {
+            return ByteBufAllocator.DEFAULT.ioBuffer(bytes.readableBytes()).writeBytes(bytes);
+        } finally {
+            bytes.release();
+        }
     }
 
     private void finish() {
@@ -108,6 +156,12 @@ final class BodySender implements Exchange.Listener {
     @Override
     public void closed(boolean complete) {
         closed = true;
+        if (pinTimer != null) {
+            pinTimer.cancel(false);
+        }
+        if (pin != null) {
+            pin.close();
+        }
         source.release();
     }
 }

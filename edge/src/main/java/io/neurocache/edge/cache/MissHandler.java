@@ -84,7 +84,12 @@ public final class MissHandler {
             int attempts,
             @Nullable StaleResponse stale,
             Retry retry) {
-        activeFills.fetch(new Miss(exchange, cacheRequest, attempts, stale, retry));
+        Miss miss = new Miss(exchange, cacheRequest, attempts, stale, retry);
+        if (cacheRequest.route() != null && PassThrough.hasLogin(exchange, cacheRequest)) {
+            miss.forward();
+        } else {
+            activeFills.fetch(miss);
+        }
     }
 
     /**
@@ -101,13 +106,15 @@ public final class MissHandler {
     }
 
     /** A request that waits for a fill. Confined to one event loop at a time. */
-    private final class Miss implements WaitingRequest {
+    private final class Miss implements WaitingRequest, Exchange.Listener {
         private final Exchange exchange;
         private final CacheRequest cacheRequest;
         private final Retry retry;
         private final long startNanos = System.nanoTime();
         private int attempts;
         private @Nullable StaleResponse stale;
+        private Runnable whenGone = () -> {};
+        private volatile boolean isGone;
 
         Miss(
                 Exchange exchange,
@@ -165,6 +172,28 @@ public final class MissHandler {
         @Override
         public void interim(ResponseHead head) {
             exchange.interim(head);
+        }
+
+        @Override
+        public void whenGone(Runnable action) {
+            whenGone = action;
+            exchange.setListener(this);
+        }
+
+        @Override
+        public boolean isGone() {
+            return isGone;
+        }
+
+        @Override
+        public void writable() {}
+
+        @Override
+        public void closed(boolean complete) {
+            if (!complete) {
+                isGone = true;
+                whenGone.run();
+            }
         }
 
         // ---- Outcomes.
@@ -261,15 +290,6 @@ public final class MissHandler {
         }
 
         @Override
-        public boolean keepWaiting() {
-            boolean mayWait = stale == null && RouteRules.mayWaitOn(cacheRequest);
-            if (mayWait) {
-                forward();
-            }
-            return mayWait;
-        }
-
-        @Override
         public void fail(OriginFailure failure, boolean isPurged) {
             observerNotifier.originFailed(cacheRequest, failure);
             switch (decide(failure.kind(), isPurged)) {
@@ -316,11 +336,8 @@ public final class MissHandler {
         }
 
         @Override
-        public void reject() {
-            finish(() -> {
-                observerNotifier.failed(exchange, cacheRequest, "");
-                syntheticResponses.overloaded(exchange);
-            });
+        public void cancel() {
+            finish(() -> {});
         }
     }
 }

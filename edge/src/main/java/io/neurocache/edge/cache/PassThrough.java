@@ -1,7 +1,12 @@
 package io.neurocache.edge.cache;
 
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+import io.neurocache.base.Budget;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
@@ -18,6 +23,7 @@ import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
+import java.net.InetAddress;
 import java.time.Clock;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +34,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe from any event loop; each exchange is handled on its own.
  */
 public final class PassThrough {
+    private static final AttributeKey<Login> LOGIN = AttributeKey.valueOf("login");
+
+    /**
+     * A visitor who has authenticated a connection, with NTLM for example. A proxy may send the
+     * requests of other visitors on it, too. Compared by identity.
+     */
+    private static final class Login {
+        private final InetAddress address;
+
+        Login(InetAddress address) {
+            this.address = address;
+        }
+    }
+
     private final OriginClient origins;
     private final UpstreamRequestBuilder upstreamRequests;
     private final ActiveFills activeFills;
@@ -79,6 +99,29 @@ public final class PassThrough {
     }
 
     /**
+     * Returns whether the origin may know the client by its connection. Its requests then have to
+     * be forwarded, because they are personal whatever their fields are.
+     */
+    static boolean hasLogin(Exchange exchange, CacheRequest cacheRequest) {
+        return login(exchange, cacheRequest) != null;
+    }
+
+    private static @Nullable Login login(Exchange exchange, CacheRequest cacheRequest) {
+        Attribute<Login> attribute = exchange.connection().attr(LOGIN);
+        InetAddress address = exchange.visitor().address();
+        Login known = attribute.get();
+        if (known != null && known.address.equals(address)) {
+            return known;
+        }
+        if (!Caller.authenticatesConnection(cacheRequest.head())) {
+            return null;
+        }
+        Login login = new Login(address);
+        attribute.set(login);
+        return login;
+    }
+
+    /**
      * Forwards a request that the cache cannot serve. Invalidates what an unsafe one may change.
      */
     public void forward(Exchange exchange, CacheRequest cacheRequest) {
@@ -101,15 +144,15 @@ public final class PassThrough {
             Fields.Builder fields = request.fields().toBuilder();
             request = request.withFields(fields.set("Upgrade", "websocket").build());
         }
+        RequestHead head = request;
         Relay relay = relay(exchange, cacheRequest, reason, null);
+        OriginGroup group = RouteRules.group(cacheRequest);
         long length = exchange.requestBodyLength();
-        relay.start(
-                origins.send(
-                        exchange.eventLoop(),
-                        RouteRules.group(cacheRequest),
-                        request,
-                        length,
-                        relay));
+        Caller caller =
+                new Caller(
+                        Budget.clientOf(exchange.visitor().address()),
+                        login(exchange, cacheRequest));
+        relay.start(() -> origins.send(exchange.eventLoop(), group, head, length, caller, relay));
     }
 
     /**

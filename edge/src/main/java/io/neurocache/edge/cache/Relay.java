@@ -8,15 +8,26 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a request and its response between client and origin and stores nothing. Each side is read
  * only as fast as the other one accepts the bytes, so it needs no more than the socket buffers.
  *
+ * <p>The call starts only when the request body is complete or has reached {@link
+ * #MAX_EARLY_BYTES}, so that a slow client with a small body occupies neither a connection nor a
+ * worker of the origin.
+ *
  * <p>Confined to the event loop of the exchange, which is also that of the call.
  */
 final class Relay implements OriginListener {
+    private static final int MAX_EARLY_BYTES = 128 << 10;
+
+    /** What the call buffers in one direction before it pauses: a window, or queued writes. */
+    private static final int CALL_BUFFER_BYTES = 64 << 10;
+
     /** The callbacks of a relay. */
     interface Guide {
         /** Returns the head to send to the client for a head from the origin with an address. */
@@ -32,6 +43,7 @@ final class Relay implements OriginListener {
     private Runnable giveUp = () -> {};
     private boolean responded;
     private boolean ended;
+    private int heldBytes;
 
     Relay(Exchange exchange, Guide guide) {
         this.exchange = exchange;
@@ -39,12 +51,32 @@ final class Relay implements OriginListener {
     }
 
     /**
-     * Connects the relay to a call and sends the client's body, whose length the call announced.
+     * Sends the request with the client's body.
+     *
+     * @param send starts a call that announces the length of that body
      */
-    void start(OriginCall newCall) {
+    void start(Supplier<OriginCall> send) {
+        if (exchange.requestBodyLength() == 0) {
+            connect(send.get());
+            return;
+        }
+        // The messages of a gRPC call may wait for responses.
+        exchange.receiveBody(
+                exchange.request().isGrpc()
+                        ? new Upload(connect(send.get()))
+                        : new EarlyBody(send));
+    }
+
+    private OriginCall connect(OriginCall newCall) {
         startBodyless(newCall, newCall::cancel);
-        if (exchange.requestBodyLength() != 0 && !ended) {
-            exchange.receiveBody(new Upload(newCall));
+        return newCall;
+    }
+
+    /** Charges the client for buffers of this size in all. If that fails, the exchange ends. */
+    private void hold(int bytes) {
+        if (bytes > heldBytes) {
+            ended |= !exchange.hold(bytes - heldBytes);
+            heldBytes = bytes;
         }
     }
 
@@ -93,7 +125,8 @@ final class Relay implements OriginListener {
             return;
         }
         exchange.writeBody(data);
-        if (!exchange.isWritable() && call != null) {
+        if (!ended && !exchange.isWritable() && call != null) {
+            hold(CALL_BUFFER_BYTES);
             call.pause();
         }
     }
@@ -143,6 +176,65 @@ final class Relay implements OriginListener {
         }
     }
 
+    /** Collects the start of the request body, and then starts the call. */
+    private final class EarlyBody implements Exchange.BodyReceiver {
+        private final Supplier<OriginCall> send;
+
+        /** A copy, because a part of one byte would keep the whole buffer of a read. */
+        private byte[] bytes = {};
+
+        private int length;
+        private @Nullable Upload upload;
+
+        EarlyBody(Supplier<OriginCall> send) {
+            this.send = send;
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            int total = length + data.readableBytes();
+            if (upload != null || (total > MAX_EARLY_BYTES && !ended)) {
+                upload().data(data);
+                return;
+            }
+            int capacity =
+                    total > bytes.length && !ended
+                            ? Math.clamp(2L * bytes.length, total, MAX_EARLY_BYTES)
+                            : bytes.length;
+            hold(capacity);
+            if (!ended) {
+                bytes = capacity > bytes.length ? Arrays.copyOf(bytes, capacity) : bytes;
+                data.readBytes(bytes, length, total - length);
+                length = total;
+            }
+            data.release();
+        }
+
+        private Upload upload() {
+            if (upload == null) {
+                OriginCall origin = connect(send.get());
+                origin.sendBody(Unpooled.wrappedBuffer(bytes, 0, length));
+                bytes = new byte[0];
+                upload = new Upload(origin);
+            }
+            return upload;
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            if (upload != null || !ended) {
+                upload().end(trailers);
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            if (upload != null) {
+                upload.failed(reason);
+            }
+        }
+    }
+
     /** Sends the request body to the origin. */
     private final class Upload implements Exchange.BodyReceiver {
         private final OriginCall origin;
@@ -156,6 +248,7 @@ final class Relay implements OriginListener {
             origin.sendBody(data);
             // After an early response the call stays full, so the rest of the body is not read.
             if (!ended && !origin.isWritable()) {
+                hold(CALL_BUFFER_BYTES);
                 exchange.pauseBody();
             }
         }

@@ -39,17 +39,6 @@ final class RouteRules {
                 : route.connectTimeout().plus(route.responseTimeout()).multipliedBy(2);
     }
 
-    /**
-     * Returns whether a client may wait longer for the origin than a fill does. That is for long
-     * polls, which have a URL of their own.
-     */
-    static boolean mayWaitOn(CacheRequest cacheRequest) {
-        Route route = cacheRequest.route();
-        return route != null
-                && cacheRequest.peer() == null
-                && route.originRules().headTimeout().compareTo(route.responseTimeout()) > 0;
-    }
-
     /** Returns what an upstream may learn of a request. */
     static ClientRequest client(Exchange exchange, CacheRequest cacheRequest) {
         return new ClientRequest(

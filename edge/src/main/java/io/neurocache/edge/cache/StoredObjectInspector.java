@@ -89,9 +89,10 @@ public final class StoredObjectInspector implements CacheInspector {
     public InUse inUse() {
         return new InUse(
                 activeFills.running(),
-                activeFills.usedSlots(),
+                activeFills.unattended(),
                 activeFills.waiting(),
-                store.slab().heldObjects());
+                store.slab().heldObjects(),
+                store.pins().pinnedBytes());
     }
 
     /** Returns whether an object is fresh and not in the last tenth of its lifetime. */

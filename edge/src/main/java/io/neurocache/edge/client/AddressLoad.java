@@ -1,13 +1,16 @@
 package io.neurocache.edge.client;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The requests at one address: those in progress, how many of them may be repeated at another one,
  * and how the others ended. Also the protocol that the address spoke last. Safe from any thread.
  *
  * <p>A request that an origin has received may have caused work there. Without a limit, a group of
- * slow origins would get each request several times, and become slower.
+ * slow origins would get each request several times, and become slower. Most origins also go on
+ * with a request that is canceled, so the rate of cancellations is limited, too.
  */
 final class AddressLoad {
     /** Requests may be repeated as long as these are at most a fifth of all, plus ten. */
@@ -15,6 +18,17 @@ final class AddressLoad {
 
     private static final int PER_REPETITION = 5;
     private static final int MAX_CREDIT = 10 * PER_REPETITION;
+
+    /** Ten requests a second may be canceled, and a hundred at once. */
+    private static final long CANCELLATION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final int MAX_CANCELLATIONS = 100;
+
+    /** When the cancellations so far are paid for, by {@link System#nanoTime}. */
+    private final AtomicLong paidNanos = new AtomicLong(System.nanoTime());
+
+    /** The calls of routes with {@code max-requests}. Guarded by itself. */
+    private final Slots limited = new Slots();
 
     private final AtomicInteger active = new AtomicInteger();
     private final OriginStats stats = new OriginStats();
@@ -54,6 +68,34 @@ final class AddressLoad {
         return true;
     }
 
+    /**
+     * Counts a call against a positive maximum. If that is reached, ends a call of a client that
+     * has far more, or returns false. {@link #end(FailoverCall)} must follow otherwise.
+     */
+    boolean start(FailoverCall call, int max) {
+        synchronized (limited) {
+            if (!start(max)) {
+                FailoverCall loser = limited.excess(call.client(), max, _ -> true);
+                if (loser == null) {
+                    return false;
+                }
+                limited.remove(loser);
+                loser.revokeLater();
+                start(0);
+            }
+            limited.add(call);
+            return true;
+        }
+    }
+
+    /** Counts the end of a call that was counted against a maximum. */
+    void end(FailoverCall call) {
+        synchronized (limited) {
+            limited.remove(call);
+            end();
+        }
+    }
+
     /** Counts the end of a request. */
     void end() {
         active.decrementAndGet();
@@ -63,5 +105,13 @@ final class AddressLoad {
     boolean takeRepetition() {
         return credit.getAndUpdate(old -> old < PER_REPETITION ? old : old - PER_REPETITION)
                 >= PER_REPETITION;
+    }
+
+    /** Returns whether a request that this address is working on may be canceled. */
+    boolean takeCancellation(long nowNanos) {
+        long paid = paidNanos.get();
+        long debt = Math.max(0, paid - nowNanos) + CANCELLATION_NANOS;
+        return debt <= MAX_CANCELLATIONS * CANCELLATION_NANOS
+                && paidNanos.compareAndSet(paid, nowNanos + debt);
     }
 }

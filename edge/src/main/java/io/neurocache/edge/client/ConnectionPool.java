@@ -2,11 +2,13 @@ package io.neurocache.edge.client;
 
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -20,17 +22,35 @@ import org.jspecify.annotations.Nullable;
  * <p>An HTTP/1.1 connection serves one call at a time, an HTTP/2 connection many. Both count the
  * same: the limits are on connections that are being opened, HTTP/1.1 connections, and calls on
  * HTTP/2 connections.
+ *
+ * <p>While slots are free, any client may take them. Once calls wait:
+ *
+ * <ol>
+ *   <li>A slot that becomes free goes to the waiting client that holds fewest.
+ *   <li>If another client holds far more than that one, its oldest call fails, provided that it has
+ *       lasted a second. A fast origin frees a slot before that.
+ *   <li>Otherwise, a call on which the origin no longer works continues as a stream, without a
+ *       slot: an upload, a response that its client does not read, or a long one.
+ * </ol>
+ *
+ * The places in the queue and those of streams each have a {@link Budget}.
  */
 final class ConnectionPool {
     /**
-     * Connections beyond the limit on ordinary ones, for WebSockets, streams of events and long
-     * polls.
+     * Connections beyond the limit on ordinary ones, for WebSockets, streams of events, long polls
+     * and slow clients.
      */
     private static final int MAX_STREAMS = 4096;
 
     private static final int TCP_ESTABLISHED = 1;
 
-    private record Waiter(FailoverCall call, Future<?> deadline) {}
+    /** How long a call has its slot before it can lose it. */
+    private static final long MIN_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How often to look for a slot while calls wait. */
+    private static final long MAKE_ROOM_MILLIS = 20;
+
+    private record Waiter(Budget.Account place, Future<?> deadline) {}
 
     private final LoopPool pool;
     private final OriginAddress address;
@@ -43,15 +63,17 @@ final class ConnectionPool {
     /** The HTTP/2 connections, the newest first. */
     private final Deque<Http2OriginConnection> shared = new ArrayDeque<>(2);
 
-    private final Deque<Waiter> waiting = new ArrayDeque<>();
+    private final Slots slots = new Slots();
+    private final Budget queuePlaces;
+    private final Map<FailoverCall, Waiter> waiting = new LinkedHashMap<>();
+    private final Budget streamPlaces = new Budget(MAX_STREAMS);
+    private final Map<FailoverCall, Budget.Account> streams = new HashMap<>();
     private final Map<FailoverCall, ConnectAttempt> openings = new HashMap<>();
 
     /** The number that {@code maxConnections} limits, without {@link #streams}. */
     private int open;
 
-    /** The number that {@link #MAX_STREAMS} limits. */
-    private int streams;
-
+    private boolean isMakingRoom;
     private boolean closed;
 
     /**
@@ -64,6 +86,7 @@ final class ConnectionPool {
         this.address = address;
         this.http2 = http2;
         this.load = pool.balancer().load(address);
+        this.queuePlaces = new Budget(pool.options().pooling().maxWaiting());
     }
 
     boolean http2() {
@@ -109,10 +132,12 @@ final class ConnectionPool {
                     FailedAttempt.unconnected(Kind.UNREACHABLE, "the connection pool is closed"));
             return;
         }
-        OriginConnection kept = fresh ? null : pollUsable();
+        OriginConnection kept = fresh ? null : pollUsable(failoverCall.reservation());
+        if (kept == null && !fresh && failoverCall.reservation() != null) {
+            kept = pollUsable(null);
+        }
         if (kept != null) {
-            counters().reused();
-            failoverCall.connected(kept);
+            reuse(kept, failoverCall);
         } else if (hasCapacity()) {
             start(failoverCall);
         } else {
@@ -120,9 +145,16 @@ final class ConnectionPool {
         }
     }
 
+    private void reuse(OriginConnection kept, FailoverCall failoverCall) {
+        counters().reused();
+        slots.add(failoverCall);
+        failoverCall.connected(kept);
+    }
+
     /** Sends a call on an HTTP/2 connection, or opens a connection for it. */
     private void start(FailoverCall failoverCall) {
         open++;
+        slots.add(failoverCall);
         Http2OriginConnection connection = sharedConnection();
         if (connection == null) {
             ConnectAttempt connectAttempt = new ConnectAttempt(pool, this, failoverCall);
@@ -156,13 +188,17 @@ final class ConnectionPool {
             left();
             return;
         }
-        waiting.removeIf(waiter -> waiter.call == failoverCall && stop(waiter.deadline));
-        pool.removeIfUnused(this);
+        stopWaiting(failoverCall);
     }
 
-    private static boolean stop(Future<?> deadline) {
-        deadline.cancel(false);
-        return true;
+    /** Takes a call from its client's share, however its attempt has ended. */
+    void ended(FailoverCall failoverCall) {
+        slots.remove(failoverCall);
+        Budget.Account place = streams.remove(failoverCall);
+        if (place != null) {
+            place.close();
+        }
+        pool.removeIfUnused(this);
     }
 
     /** Returns a connection to the pool, for the next call. */
@@ -171,10 +207,12 @@ final class ConnectionPool {
             originConnection.close();
             return;
         }
-        Waiter next = pollWaiter();
-        if (next != null) {
-            counters().reused();
-            next.call.connected(originConnection);
+        FailoverCall next = nextWaiting();
+        if (next != null
+                && (originConnection.isReservedFor(null)
+                        || originConnection.isReservedFor(next.reservation()))) {
+            stopWaiting(next);
+            reuse(originConnection, next);
             return;
         }
         idle.addFirst(originConnection);
@@ -182,12 +220,13 @@ final class ConnectionPool {
         if (idle.size() > pool.options().pooling().maxIdle()) {
             idle.getLast().close();
         }
+        serveWaiting();
     }
 
     /**
      * Removes a closed connection.
      *
-     * @param wasStream whether {@link #startStream} returned true for it
+     * @param wasStream whether {@link #startStream} was called for it
      */
     void closed(OriginConnection originConnection, boolean wasStream) {
         idle.remove(originConnection);
@@ -203,28 +242,26 @@ final class ConnectionPool {
     /**
      * Frees the slot of a call on an HTTP/2 connection.
      *
-     * @param wasStream whether {@link #startStream} returned true for it
+     * @param wasStream whether {@link #startStream} was called for it
      */
     void requestEnded(boolean wasStream) {
-        if (wasStream) {
-            streams--;
-            pool.removeIfUnused(this);
-        } else {
+        if (!wasStream) {
             left();
         }
     }
 
     /**
-     * Frees the slot of a call that will last long, so that other calls do not wait for it. Returns
-     * false if there are too many; it then keeps its slot.
+     * Frees the slot of a call that will last long, so that other calls do not wait for it. If
+     * there are too many such calls, the oldest of the client that has most fails.
      */
-    boolean startStream() {
-        if (streams >= MAX_STREAMS) {
-            return false;
+    void startStream(FailoverCall failoverCall) {
+        slots.remove(failoverCall);
+        Budget.Account place = streamPlaces.open(failoverCall.client(), failoverCall::revoke);
+        streams.put(failoverCall, place);
+        if (!place.charge(1)) {
+            failoverCall.revokeLater();
         }
-        streams++;
         left();
-        return true;
     }
 
     /** Closes the pool and all idle connections. Connections in use close after their call. */
@@ -240,16 +277,15 @@ final class ConnectionPool {
     }
 
     private void failWaiting(String detail) {
-        List<Waiter> failing = List.copyOf(waiting);
-        waiting.clear();
-        for (Waiter waiter : failing) {
-            waiter.deadline.cancel(false);
-            waiter.call.attemptFailed(FailedAttempt.unconnected(Kind.UNREACHABLE, detail));
+        List<FailoverCall> failing = List.copyOf(waiting.keySet());
+        failing.forEach(this::stopWaiting);
+        for (FailoverCall call : failing) {
+            call.attemptFailed(FailedAttempt.unconnected(Kind.UNREACHABLE, detail));
         }
     }
 
     boolean isUnused() {
-        return open == 0 && streams == 0 && waiting.isEmpty() && shared.isEmpty();
+        return open == 0 && streams.isEmpty() && waiting.isEmpty() && shared.isEmpty();
     }
 
     void opened(FailoverCall failoverCall, OriginConnection originConnection) {
@@ -293,13 +329,24 @@ final class ConnectionPool {
         failoverCall.attemptFailed(FailedAttempt.unconnected(Kind.UNREACHABLE, detail));
     }
 
-    private @Nullable OriginConnection pollUsable() {
-        for (OriginConnection kept = idle.peek(); kept != null; kept = idle.peek()) {
+    private @Nullable OriginConnection pollUsable(@Nullable Object reservation) {
+        for (OriginConnection kept = firstIdle(reservation);
+                kept != null;
+                kept = firstIdle(reservation)) {
             if (kept.isUsable()) {
-                idle.remove();
+                idle.remove(kept);
                 return kept;
             }
             kept.close();
+        }
+        return null;
+    }
+
+    private @Nullable OriginConnection firstIdle(@Nullable Object reservation) {
+        for (OriginConnection kept : idle) {
+            if (kept.isReservedFor(reservation)) {
+                return kept;
+            }
         }
         return null;
     }
@@ -322,26 +369,76 @@ final class ConnectionPool {
 
     private void await(FailoverCall failoverCall) {
         OriginOptions.Pooling pooling = pool.options().pooling();
-        if (waiting.size() >= pooling.maxWaiting()) {
-            String detail =
-                    "all "
-                            + pooling.maxConnections()
-                            + " connections are in use and the queue is full";
-            failoverCall.attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
-            return;
+        Runnable full =
+                () -> reject(failoverCall, "all connections are in use and the queue is full");
+        long millis = pooling.waitTimeout().toMillis();
+        Runnable late =
+                () -> reject(failoverCall, "no connection became free within " + millis + " ms");
+        Budget.Account place = queuePlaces.open(failoverCall.client(), full);
+        waiting.put(
+                failoverCall,
+                new Waiter(place, pool.loop().schedule(late, millis, TimeUnit.MILLISECONDS)));
+        if (!place.charge(1)) {
+            full.run();
         }
-        long nanos = pooling.waitTimeout().toNanos();
-        Future<?> deadline =
-                pool.loop().schedule(() -> waitTimedOut(failoverCall), nanos, TimeUnit.NANOSECONDS);
-        waiting.addLast(new Waiter(failoverCall, deadline));
+        makeRoomLater();
     }
 
-    private void waitTimedOut(FailoverCall failoverCall) {
-        if (waiting.removeIf(waiter -> waiter.call == failoverCall)) {
-            long millis = pool.options().pooling().waitTimeout().toMillis();
-            String detail = "no connection became free within " + millis + " ms";
-            failoverCall.attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
+    private void reject(FailoverCall failoverCall, String detail) {
+        stopWaiting(failoverCall);
+        failoverCall.attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
+    }
+
+    private void stopWaiting(FailoverCall failoverCall) {
+        Waiter waiter = waiting.remove(failoverCall);
+        if (waiter != null) {
+            waiter.place.close();
+            waiter.deadline.cancel(false);
         }
+    }
+
+    private void makeRoomLater() {
+        if (!isMakingRoom && !waiting.isEmpty()) {
+            isMakingRoom = true;
+            var _ = pool.loop().schedule(this::makeRoom, MAKE_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Runs as a task of its own, so that no call is in the middle of a step when it loses. */
+    private void makeRoom() {
+        isMakingRoom = false;
+        int max = pool.options().pooling().maxConnections();
+        FailoverCall next = nextWaiting();
+        while (next != null && open >= max && freeSlotFor(next.client(), max)) {
+            next = nextWaiting();
+        }
+        makeRoomLater();
+    }
+
+    private boolean freeSlotFor(Object client, int max) {
+        FailoverCall loser = slots.excess(client, max, call -> call.hasLasted(MIN_HOLD_NANOS));
+        if (loser != null) {
+            loser.revoke();
+            return true;
+        }
+        FailoverCall slow =
+                slots.heldBy(client) < Slots.few(max)
+                        ? slots.oldest(call -> isSlowFor(client, call))
+                        : null;
+        if (slow != null) {
+            slow.startStream();
+        }
+        return slow != null;
+    }
+
+    /**
+     * Returns whether a call is slow for other reasons than the origin's work, and is another
+     * client's.
+     */
+    private boolean isSlowFor(Object client, FailoverCall call) {
+        return !call.client().equals(client)
+                && (call.isHeldUpByClient()
+                        || (call.hasResponse() && call.hasLasted(MIN_HOLD_NANOS)));
     }
 
     /** Frees a slot, for the next waiting call if there is one. */
@@ -352,18 +449,28 @@ final class ConnectionPool {
 
     private void serveWaiting() {
         while (!closed && !waiting.isEmpty() && hasCapacity()) {
-            Waiter next = pollWaiter();
+            FailoverCall next = nextWaiting();
             if (next != null) {
-                start(next.call);
+                stopWaiting(next);
+                start(next);
             }
         }
         pool.removeIfUnused(this);
     }
 
-    private @Nullable Waiter pollWaiter() {
-        Waiter next = waiting.poll();
-        if (next != null) {
-            next.deadline.cancel(false);
+    /** Returns the oldest waiting call of the clients that hold fewest slots, or null. */
+    private @Nullable FailoverCall nextWaiting() {
+        FailoverCall next = null;
+        int fewest = Integer.MAX_VALUE;
+        for (FailoverCall call : waiting.keySet()) {
+            int held = slots.heldBy(call.client());
+            if (held < fewest) {
+                next = call;
+                fewest = held;
+            }
+            if (held == 0) {
+                break;
+            }
         }
         return next;
     }

@@ -10,6 +10,7 @@ import io.neurocache.edge.http.ResponseHead;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keeps the listener's contract: it gets no calls after {@code end} or {@code failed}, and none
  * at all after {@link #cancel}.
+ *
+ * <p>Canceling frees a slot, but rarely stops the origin's work. A client could thus start any
+ * amount of it. Beyond the rate that {@link AddressLoad} allows, a canceled call is therefore only
+ * abandoned: it keeps its slot, as its client's, until the origin responds or times out.
  */
 final class FailoverCall implements OriginCall {
+    /**
+     * The reservation of requests with a body. Their responses are never stored, so an origin that
+     * ignores a body cannot poison the cache.
+     */
+    static final Object WITH_BODY = new Object();
+
     /**
      * How much of a body is kept until the origin responds, in case that it refuses the request.
      */
@@ -27,9 +38,13 @@ final class FailoverCall implements OriginCall {
 
     private final LoopPool pool;
     private final OriginGroup group;
-    private final RequestHead head;
+    private final Caller caller;
+    private RequestHead head;
     private long bodyLength;
-    private final OriginListener listener;
+
+    /** Null once the call is abandoned. */
+    private @Nullable OriginListener listener;
+
     private final Iterator<OriginAddress> addresses;
 
     /** The part of the body that arrived before there was a connection. */
@@ -48,7 +63,9 @@ final class FailoverCall implements OriginCall {
     /** That of the address; null before the first attempt and after the last. */
     private @Nullable AddressLoad load;
 
-    private @Nullable ConnectionPool waitingPool;
+    /** Where the current attempt waits or is served. */
+    private @Nullable ConnectionPool connections;
+
     private @Nullable OriginExchange exchange;
 
     private long bodyBytes;
@@ -75,11 +92,15 @@ final class FailoverCall implements OriginCall {
 
     private int status;
 
+    /** When the current attempt got its connection. */
+    private long connectedNanos;
+
     FailoverCall(
             LoopPool pool,
             OriginGroup group,
             RequestHead head,
             long bodyLength,
+            Caller caller,
             OriginListener listener) {
         this.pool = pool;
         this.group = group;
@@ -87,7 +108,12 @@ final class FailoverCall implements OriginCall {
         this.bodyLength = bodyLength;
         this.listener = listener;
         this.bodyEnded = bodyLength == 0;
-        this.addresses = pool.health().order(pool.balancer().order(group, head)).iterator();
+        this.caller = caller;
+        List<OriginAddress> ordered =
+                caller.login() == null
+                        ? pool.balancer().order(group, head)
+                        : pool.balancer().orderForLogin(group, head);
+        this.addresses = pool.health().order(ordered).iterator();
         this.address = addresses.next();
     }
 
@@ -169,11 +195,65 @@ final class FailoverCall implements OriginCall {
         return paused;
     }
 
+    /** Returns the key of its client. Safe from any thread. */
+    Object client() {
+        return caller.client();
+    }
+
+    /** Returns which calls may use its HTTP/1.1 connection afterwards; null for all. */
+    @Nullable Object reservation() {
+        return caller.login() != null ? caller.login() : bodyLength != 0 ? WITH_BODY : null;
+    }
+
+    /**
+     * Returns false if no request may follow it on an HTTP/1.1 connection: it has a body that
+     * origins do not expect, or a login that belongs to no client.
+     */
+    boolean mayKeepConnection() {
+        return (bodyLength == 0 || !(head.isSafe() || head.method().equals("DELETE")))
+                && (caller.login() != null || !Caller.authenticatesConnection(head));
+    }
+
+    /** Returns whether it has had a connection for some time. */
+    boolean hasLasted(long nanos) {
+        return exchange != null && System.nanoTime() - connectedNanos >= nanos;
+    }
+
+    /** Returns whether the origin waits for the client to send or to read. */
+    boolean isHeldUpByClient() {
+        return exchange != null && (paused || !bodyEnded);
+    }
+
+    boolean hasResponse() {
+        return status != 0;
+    }
+
+    /** Frees its slot and continues as a stream. */
+    void startStream() {
+        if (exchange != null) {
+            exchange.startStream();
+        }
+    }
+
+    /** Fails the call, because others need what it holds. */
+    void revoke() {
+        if (!over) {
+            count(OriginStats.Result.of(Kind.OVERLOADED));
+            detach();
+            fail(Kind.OVERLOADED, "it is busy, and this client has the most requests");
+        }
+    }
+
+    /** Does the same from any thread. */
+    void revokeLater() {
+        pool.loop().execute(this::revoke);
+    }
+
     private void acquire(boolean fresh) {
         if (load == null) {
             int max = group.rules().maxRequests();
             AddressLoad next = pool.balancer().load(address);
-            if (!next.start(max)) {
+            if (!(max == 0 ? next.start(0) : next.start(this, max))) {
                 String detail = "it already has " + max + " requests (max-requests)";
                 attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
                 return;
@@ -182,16 +262,19 @@ final class FailoverCall implements OriginCall {
             startNanos = System.nanoTime();
         }
         ConnectionPool at = pool.at(address, usesHttp2());
-        waitingPool = at;
+        connections = at;
+        pool.counters().holding(isProbe ? 0 : 1);
         at.acquire(this, fresh);
     }
 
     /**
-     * Returns whether to use HTTP/2 if the address speaks it. WebSockets need HTTP/1.1 here, and
-     * gRPC needs HTTP/2.
+     * Returns whether to use HTTP/2 if the address speaks it. WebSockets and logins need HTTP/1.1,
+     * and gRPC needs HTTP/2.
      */
     private boolean usesHttp2() {
         return !RequestWriter.isWebSocket(head)
+                && caller.login() == null
+                && !Caller.authenticatesConnection(head)
                 && switch (group.rules().http2()) {
                     case AUTO -> address.tls() || head.isGrpc();
                     case ON -> true;
@@ -201,8 +284,8 @@ final class FailoverCall implements OriginCall {
 
     /** Sends the request on this exchange. */
     void connected(OriginExchange found) {
-        waitingPool = null;
         exchange = found;
+        connectedNanos = System.nanoTime();
         if (paused) {
             found.setReading(false);
         }
@@ -227,7 +310,9 @@ final class FailoverCall implements OriginCall {
     }
 
     void interim(ResponseHead interim) {
-        listener.interim(interim);
+        if (listener != null) {
+            listener.interim(interim);
+        }
     }
 
     void responseHead(ResponseHead response, long length) {
@@ -238,7 +323,11 @@ final class FailoverCall implements OriginCall {
         if (!isProbe) {
             stats().responded(System.nanoTime() - startNanos);
         }
-        listener.head(OriginRedirect.corrected(head, response, address.port()), length);
+        if (listener == null) {
+            close();
+        } else {
+            listener.head(OriginRedirect.corrected(head, response, address.port()), length);
+        }
     }
 
     /** The origin has accepted a WebSocket, so the client may send. */
@@ -250,13 +339,19 @@ final class FailoverCall implements OriginCall {
 
     /** Passes on part of the response body; takes ownership. */
     void data(ByteBuf bytes) {
-        listener.data(bytes);
+        if (listener == null) {
+            bytes.release();
+        } else {
+            listener.data(bytes);
+        }
     }
 
     void ended(Fields responseTrailers) {
         count(OriginStats.Result.of(status));
         finish();
-        listener.end(responseTrailers);
+        if (listener != null) {
+            listener.end(responseTrailers);
+        }
     }
 
     /**
@@ -270,7 +365,7 @@ final class FailoverCall implements OriginCall {
     }
 
     private void notifyWritable() {
-        if (isWritable()) {
+        if (isWritable() && listener != null) {
             listener.writable();
         }
     }
@@ -280,10 +375,10 @@ final class FailoverCall implements OriginCall {
      * otherwise fails the call.
      */
     void attemptFailed(FailedAttempt failedAttempt) {
-        waitingPool = null;
-        exchange = null;
+        leavePool();
         sending = false;
-        if (over) {
+        if (over || listener == null) {
+            close();
             return;
         }
         if (failedAttempt.wasStale() && !triedFresh && rewindBody()) {
@@ -318,21 +413,33 @@ final class FailoverCall implements OriginCall {
         }
         OriginFailure failure = new OriginFailure(kind, address.hostAndPort(), detail);
         pool.failureLog().failed(failure);
-        listener.failed(failure);
+        if (listener != null) {
+            listener.failed(failure);
+        }
     }
 
     private void endLoad() {
-        if (load != null) {
+        if (load != null && group.rules().maxRequests() == 0) {
             load.end();
-            load = null;
+        } else if (load != null) {
+            load.end(this);
+        }
+        load = null;
+    }
+
+    private void leavePool() {
+        exchange = null;
+        if (connections != null) {
+            connections.ended(this);
+            connections = null;
+            pool.counters().holding(isProbe ? 0 : -1);
         }
     }
 
     private void finish() {
         over = true;
         endLoad();
-        waitingPool = null;
-        exchange = null;
+        leavePool();
         release(early);
         release(sent);
     }
@@ -353,7 +460,7 @@ final class FailoverCall implements OriginCall {
     }
 
     private void setPaused(boolean now) {
-        if (!over && paused != now) {
+        if (!over && listener != null && paused != now) {
             paused = now;
             if (exchange != null) {
                 exchange.setReading(!now);
@@ -434,12 +541,13 @@ final class FailoverCall implements OriginCall {
 
     /** Aborts a request whose body violates its announced length, and closes the connection. */
     private void abort(String detail) {
-        count(OriginStats.Result.of(status));
-        detach();
-        finish();
+        close();
         pool.counters().failed(Kind.CLOSED);
         OriginFailure failure = new OriginFailure(Kind.CLOSED, address.hostAndPort(), detail);
-        pool.loop().execute(() -> listener.failed(failure));
+        OriginListener told = listener;
+        if (told != null) {
+            pool.loop().execute(() -> told.failed(failure));
+        }
     }
 
     @Override
@@ -454,6 +562,24 @@ final class FailoverCall implements OriginCall {
 
     @Override
     public void cancel() {
+        if (over || listener == null) {
+            return;
+        }
+        boolean isAtWork = sending && bodyEnded && !hasResponse();
+        if (!isAtWork || load == null || load.takeCancellation(System.nanoTime())) {
+            close();
+            return;
+        }
+        resume();
+        waitsForClient = false;
+        // Keeps nothing of the client's request, for which nobody is charged anymore.
+        listener = null;
+        head = new RequestHead(head.method(), head.scheme(), "", "/", Fields.EMPTY);
+        dropSentBody();
+    }
+
+    /** Ends the call without notifying its listener. */
+    private void close() {
         if (!over) {
             count(OriginStats.Result.of(status));
             detach();
@@ -464,8 +590,8 @@ final class FailoverCall implements OriginCall {
     private void detach() {
         if (exchange != null) {
             exchange.close();
-        } else if (waitingPool != null) {
-            waitingPool.abandon(this);
+        } else if (connections != null) {
+            connections.abandon(this);
         }
     }
 

@@ -223,7 +223,7 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     /**
      * Called when a request has ended.
      *
-     * @param wasLong whether {@link ConnectionPool#startStream} returned true for it
+     * @param wasLong whether {@link ConnectionPool#startStream} was called for it
      */
     void ended(boolean wasLong) {
         requests--;

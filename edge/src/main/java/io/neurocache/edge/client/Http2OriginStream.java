@@ -78,7 +78,7 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
         silence.start(begun.silenceNanos());
         if (begun.head().isGrpc()) {
             // Both sides may be silent between the messages of a call.
-            startLongRequest();
+            startStream();
         }
         connection.open(this);
     }
@@ -123,9 +123,12 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
         call.sending();
     }
 
-    /** Other calls no longer wait for this one. */
-    private void startLongRequest() {
-        isLong = isLong || connection.owner().startStream();
+    @Override
+    public void startStream() {
+        if (!isLong) {
+            isLong = true;
+            connection.owner().startStream(call);
+        }
     }
 
     @Override
@@ -206,7 +209,7 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
                         : new ResponseFraming.Length(bodyLength);
         silence.progressed();
         if (ResponseFraming.isEventStream(head)) {
-            startLongRequest();
+            startStream();
         }
         call.responseHead(head, bodyLength);
     }
@@ -351,7 +354,7 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
             String wanted = response.awaitsHead() ? "no response within " : "no data within ";
             fail(Kind.TIMEOUT, wanted + TimeUnit.NANOSECONDS.toMillis(silentNanos) + " ms");
         } else {
-            startLongRequest();
+            startStream();
         }
     }
 }

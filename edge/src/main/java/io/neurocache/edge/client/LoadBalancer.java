@@ -50,6 +50,13 @@ final class LoadBalancer {
         };
     }
 
+    /** Returns an order that is the same for all requests of a client. */
+    List<OriginAddress> orderForLogin(OriginGroup group, RequestHead head) {
+        return group.rules().balance() == OriginRules.Balance.FIRST
+                ? group.addresses()
+                : byHash(group.addresses(), group.rules().weights(), client(head));
+    }
+
     private List<OriginAddress> byLoad(List<OriginAddress> addresses, List<Integer> weights) {
         List<Candidate> candidates = new ArrayList<>(addresses.size());
         for (int i = 0; i < addresses.size(); i++) {

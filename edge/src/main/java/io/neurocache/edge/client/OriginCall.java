@@ -26,7 +26,7 @@ public interface OriginCall {
      * Gives the origin more time, because only one client waits, and nothing is gained by giving up
      * before that client does. Called before the response. A body whose length is unknown may then
      * pause for {@link #MAX_STREAM_SILENCE}, and the head may take as long as the rules of the
-     * route say. Ignored by calls to peers.
+     * route say. A call to a peer leaves the time for the head to that peer.
      */
     default void waitForClient() {}
 
@@ -45,7 +45,8 @@ public interface OriginCall {
     String upstream();
 
     /**
-     * Cancels the request. The listener gets no further calls, and the connection is not reused.
+     * Cancels the request. The listener gets no further calls, and the connection is not reused. If
+     * an origin has had many cancellations, the request keeps its slot until it responds.
      */
     void cancel();
 }

@@ -13,6 +13,7 @@ public interface OriginClient {
      *     are added here. {@code Host} is its authority, or the address that gets the request if
      *     that is empty
      * @param bodyLength length of the body in bytes; 0 if there is none, -1 for a chunked body
+     * @param caller whose share of the connections the request uses
      * @throws IllegalArgumentException when the request contains a character that could split a
      *     line or the request line, or when {@code loop} does not belong to the client or is not
      *     the current thread
@@ -22,6 +23,7 @@ public interface OriginClient {
             OriginGroup group,
             RequestHead head,
             long bodyLength,
+            Caller caller,
             OriginListener listener);
 
     /** Returns whether recent calls to all addresses of a group failed. */

@@ -22,6 +22,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.ResponseHead;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +43,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The state ENDED detects bytes beyond a wrong {@code Content-Length} that are already in the
  * socket. A connection with unread bytes is never reused.
+ *
+ * <p>A request can leave state at the origin that belongs to the connection: a login, or a body
+ * that the origin has ignored and will take for the next request. The connection is then reserved
+ * for calls with the same {@link FailoverCall#reservation}, or closed.
  */
 final class OriginConnection extends ChannelInboundHandlerAdapter implements OriginExchange {
     private enum Phase {
@@ -70,6 +75,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     /** The current call; null in IDLE, ENDED and CLOSED. */
     private @Nullable FailoverCall failoverCall;
+
+    /** Which calls may use it; null for all. */
+    private @Nullable Object reservation;
 
     private RequestBodyWriter body;
     private ResponseFraming framing = new ResponseFraming.None();
@@ -113,15 +121,24 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         decoder.expect(head.method());
         body = new RequestBodyWriter(channel, next.bodyLength());
         silence.start(next.silenceNanos());
-        ByteBuf bytes =
-                RequestWriter.head(
-                        channel.alloc(), head, next.bodyLength(), owner.keepsConnections());
+        reservation = next.reservation();
+        keepAlive = owner.keepsConnections() && next.mayKeepConnection();
+        ByteBuf bytes = RequestWriter.head(channel.alloc(), head, next.bodyLength(), keepAlive);
         channel.writeAndFlush(bytes).addListener(done -> headWritten(next, done));
     }
 
-    /** Returns whether the connection can take another request and is not too old. */
+    /** Returns whether it is reserved for calls with this reservation; null for all calls. */
+    boolean isReservedFor(@Nullable Object wanted) {
+        return Objects.equals(reservation, wanted);
+    }
+
+    /**
+     * Returns whether the connection can take another request and is not too old. A login would end
+     * with its connection, so that has no maximum age.
+     */
     boolean isUsable() {
-        boolean isOld = System.nanoTime() - madeNanos >= owner.maxAgeNanos();
+        boolean isLogin = reservation != null && !isReservedFor(FailoverCall.WITH_BODY);
+        boolean isOld = !isLogin && System.nanoTime() - madeNanos >= owner.maxAgeNanos();
         return phase == Phase.IDLE && !isOld && ConnectionPool.isEstablished(channel);
     }
 
@@ -147,9 +164,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    /** The connection will be in use for long. Other calls no longer wait for it. */
-    private void startStream() {
-        isStream = isStream || owner.startStream();
+    @Override
+    public void startStream() {
+        if (!isStream && failoverCall != null) {
+            isStream = true;
+            owner.startStream(failoverCall);
+        }
     }
 
     @Override
@@ -317,7 +337,14 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             fail(Kind.MALFORMED, rejected.reason());
             return;
         }
-        keepAlive = ResponseFraming.keepsConnection(framing, head, http10);
+        // An origin that responds early, redirects or rejects may not have read the body.
+        boolean mayHaveUnreadBody =
+                isReservedFor(FailoverCall.WITH_BODY)
+                        && (!body.isComplete() || head.status() >= 300);
+        keepAlive =
+                keepAlive
+                        && !mayHaveUnreadBody
+                        && ResponseFraming.keepsConnection(framing, head, http10);
         idleNanos = ResponseFraming.idleNanos(head.fields(), owner.usualIdleNanos());
         phase = Phase.BODY;
         silence.progressed();

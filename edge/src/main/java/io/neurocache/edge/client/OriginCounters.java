@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** The counters of an {@link OriginPool}. Safe from any thread. */
 public final class OriginCounters {
     private final LongAdder calls = new LongAdder();
+    private final LongAdder holding = new LongAdder();
     private final LongAdder connects = new LongAdder();
     private final LongAdder reuses = new LongAdder();
     private final LongAdder bytesIn = new LongAdder();
@@ -26,6 +27,11 @@ public final class OriginCounters {
     /** Returns the number of calls, without health probes. */
     public long calls() {
         return calls.sum();
+    }
+
+    /** Returns the number of calls that have a connection or wait for one, without probes. */
+    public long holding() {
+        return holding.sum();
     }
 
     /** Returns the number of connections opened, including TLS handshakes. */
@@ -50,6 +56,10 @@ public final class OriginCounters {
 
     void called() {
         calls.increment();
+    }
+
+    void holding(int change) {
+        holding.add(change);
     }
 
     void connected() {

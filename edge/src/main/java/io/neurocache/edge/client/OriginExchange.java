@@ -11,6 +11,9 @@ interface OriginExchange {
     /** Sends the head of the request of a call, and then serves this call. */
     void begin(FailoverCall call);
 
+    /** Frees the slot of a call that will last long; see {@link ConnectionPool#startStream}. */
+    void startStream();
+
     /** Starts or stops reading the response. */
     void setReading(boolean reading);
 

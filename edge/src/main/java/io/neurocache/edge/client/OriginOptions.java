@@ -53,7 +53,8 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
      *     1; further calls wait
      * @param maxIdle maximum number of idle connections; 0 sends {@code Connection: close} with
      *     every request
-     * @param maxWaiting maximum number of waiting calls; further ones are {@code OVERLOADED}
+     * @param maxWaiting maximum number of waiting calls, at least 1; above it the oldest of the
+     *     client that has most is {@code OVERLOADED}
      * @param waitTimeout how long a call waits before it is {@code OVERLOADED}
      * @param idleTimeout how long an idle connection is kept if the origin states no time. Most
      *     servers close after 5 s or more. This side should close first, so that no request is sent
@@ -72,7 +73,7 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
         public Pooling {
             Check.argument(maxConnections >= 1, "maxConnections must be at least 1");
             Check.argument(maxIdle >= 0, "maxIdle must not be negative");
-            Check.argument(maxWaiting >= 0, "maxWaiting must not be negative");
+            Check.argument(maxWaiting >= 1, "maxWaiting must be at least 1");
             Check.argument(waitTimeout.isPositive(), "waitTimeout must be positive");
             Check.argument(idleTimeout.isPositive(), "idleTimeout must be positive");
             Check.argument(maxAge.isPositive(), "maxAge must be positive");

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLException;
  */
 public final class OriginPool implements OriginClient, AutoCloseable {
     /** How much origins may send ahead of slow clients over HTTP/2, besides the initial windows. */
-    private static final long MAX_READ_AHEAD_BYTES = 64L << 20;
+    private static final long MAX_READ_AHEAD_BYTES = 16L << 20;
 
     /** The parts that all event loops share. */
     record Shared(
@@ -94,8 +94,9 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             OriginGroup group,
             RequestHead head,
             long bodyLength,
+            Caller caller,
             OriginListener listener) {
-        FailoverCall failoverCall = call(loop, group, head, bodyLength, listener);
+        FailoverCall failoverCall = call(loop, group, head, bodyLength, caller, listener);
         shared.counters.called();
         probes.used(group);
         loop.execute(failoverCall::start);
@@ -104,7 +105,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     /** Sends a health check, which does not count as a use of the address. */
     void probe(EventLoop loop, OriginGroup group, RequestHead head, OriginListener listener) {
-        FailoverCall call = call(loop, group, head, 0, listener);
+        FailoverCall call = call(loop, group, head, 0, Caller.EDGE, listener);
         call.leaveOutOfStats();
         loop.execute(call::start);
     }
@@ -114,6 +115,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             OriginGroup group,
             RequestHead head,
             long bodyLength,
+            Caller caller,
             OriginListener listener) {
         LoopPool pool = loops.get(loop);
         if (pool == null) {
@@ -121,7 +123,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         }
         Check.argument(loop.inEventLoop(), "a call must be started on its event loop");
         RequestWriter.check(head, bodyLength);
-        return new FailoverCall(pool, group, head, bodyLength, listener);
+        return new FailoverCall(pool, group, head, bodyLength, caller, listener);
     }
 
     /** Returns the resolver of this pool. */
@@ -146,7 +148,11 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     /** Returns the calls to an address. */
     public OriginStats stats(OriginAddress address) {
-        return shared.balancer.load(address).stats();
+        return load(address).stats();
+    }
+
+    AddressLoad load(OriginAddress address) {
+        return shared.balancer.load(address);
     }
 
     /** Returns the counters of this pool. */

@@ -22,6 +22,7 @@ final class PeerCall implements BodylessCall {
     private @Nullable PeerStream stream;
     private @Nullable PeerLink waitingPool;
     private boolean paused;
+    private boolean waitsForClient;
     private boolean repeated;
     private boolean over;
 
@@ -50,6 +51,16 @@ final class PeerCall implements BodylessCall {
 
     boolean isPaused() {
         return paused;
+    }
+
+    /** Returns whether the peer decides how long the head may take. */
+    boolean waitsForClient() {
+        return waitsForClient;
+    }
+
+    @Override
+    public void waitForClient() {
+        waitsForClient = true;
     }
 
     /** Called with the stream that serves this call. */

@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
+    /** Their windows are half of that of the connection. */
+    private static final int MAX_PAUSED_STREAMS = 16;
+
     private static final int MAX_FIELD_SECTION_BYTES = 64 << 10;
 
     /**
@@ -126,6 +129,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 && open.isActive()
                 && streams.size() < link.pool().options().limits().maxStreams()
                 && open.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0;
+    }
+
+    /**
+     * Returns whether so many responses wait for slow clients that others might get no stream or no
+     * flow-control window.
+     */
+    boolean isClogged() {
+        return streams.size() >= MAX_PAUSED_STREAMS
+                && streams.stream().filter(PeerStream::isPaused).count() >= MAX_PAUSED_STREAMS;
     }
 
     /** Sends the request of a call on a new stream. */

@@ -65,7 +65,10 @@ final class PeerLink {
             return;
         }
         PeerConnection kept = current;
-        if (kept != null && waiting.isEmpty() && kept.hasCapacity()) {
+        if (kept != null && kept.isClogged()) {
+            // At once, so that the next upstream is asked.
+            call.attemptFailed(Kind.OVERLOADED, "slow clients hold up this peer's connection");
+        } else if (kept != null && waiting.isEmpty() && kept.hasCapacity()) {
             kept.begin(call);
         } else if (waiting.size() >= pool.options().limits().maxWaiting()) {
             call.attemptFailed(

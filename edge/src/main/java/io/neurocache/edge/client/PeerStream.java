@@ -25,6 +25,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,10 @@ final class PeerStream extends Http3RequestStreamInboundHandler implements Strea
 
     private PeerOptions.Times times() {
         return connection.link().pool().options().times();
+    }
+
+    boolean isPaused() {
+        return call.isPaused();
     }
 
     void setReading(boolean reading) {
@@ -259,7 +264,8 @@ final class PeerStream extends Http3RequestStreamInboundHandler implements Strea
     }
 
     private long allowedNanos() {
-        return (response.awaitsHead() ? times().head() : times().stall()).toNanos();
+        Duration head = call.waitsForClient() ? OriginCall.MAX_STREAM_SILENCE : times().head();
+        return (response.awaitsHead() ? head : times().stall()).toNanos();
     }
 
     private long leftNanos() {

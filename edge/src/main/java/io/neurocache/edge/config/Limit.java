@@ -90,17 +90,16 @@ public enum Limit {
             10_000,
             1,
             1_000_000,
-            "Requests that wait for one fill, or writes to one key; further ones get 503. Small"
-                    + " values reject a rush on a new object."),
+            "Writes that wait for one key; further ones get 503."),
     MAX_FILLS(
             "max-fills",
             Unit.COUNT,
             1_024,
             1,
             65_536,
-            "Concurrent fetches from origins; further misses get 503. The origins of one route get"
-                + " at most half, so that they cannot starve others. Small values reject a rush on"
-                + " a cold cache, large ones put load on the origins."),
+            "Fetches that go on without the client that started them, or in the background. Above"
+                    + " it the oldest of the address that has most is stopped. Small values waste"
+                    + " fetches that are nearly done."),
     IO_THREADS(
             "io-threads",
             Unit.COUNT,

@@ -2,6 +2,7 @@ package io.neurocache.edge.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.util.AttributeMap;
 import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.Fields;
@@ -48,6 +49,9 @@ public interface Exchange {
     default boolean isFromOwnUser() {
         return false;
     }
+
+    /** The attributes of the client's connection, for state that outlasts a request. */
+    AttributeMap connection();
 
     /** The thread that owns this exchange. */
     EventLoop eventLoop();
@@ -133,6 +137,21 @@ public interface Exchange {
      * counts. Does nothing by default.
      */
     default void missed(MissReason reason) {}
+
+    /**
+     * Charges memory that the handler is about to keep for this exchange to the client's share of
+     * the memory budget. The end of the exchange releases it.
+     *
+     * @return false if memory is short and the client holds most of it, or if the exchange is over.
+     *     The handler must not keep the bytes then. It need not respond: the server aborts the
+     *     exchange. True by default
+     */
+    default boolean hold(long bytes) {
+        return true;
+    }
+
+    /** Releases bytes that {@link #hold} has accepted, before the end of the exchange. */
+    default void release(long bytes) {}
 
     /** Replaces the listener. There is one at a time. */
     void setListener(Listener listener);

@@ -1,6 +1,7 @@
 package io.neurocache.edge.fill;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.coherence.Cluster;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * in the meantime. When the fill is over, the first of them starts the next one, whose response
  * they all may use ({@link #isFilledSince}). The origin gets one request at a time in both cases.
  *
- * <p>The number of fills is limited, and that of each origin ({@link FillSlots}).
+ * <p>A fill is charged to its initiator's exchange, and waits for a connection like any request.
+ * Those without an initiator share a {@link Budget} of {@code max-fills}.
  *
  * <p>Safe from any event loop; each request is handled on its own.
  */
@@ -51,9 +53,15 @@ public final class ActiveFills {
     /** The key of a fill that other requests cannot join. */
     private static final String EXCLUSIVE = "";
 
+    /** A fill without an initiator counts once more for each such part of its request. */
+    private static final int HEAD_BYTES_PER_PLACE = 4096;
+
     private final Shared shared;
     private final ConcurrentHashMap<String, Fill> joinable = new ConcurrentHashMap<>();
-    private final FillSlots slots;
+
+    /** Guarded by itself. */
+    private final Budget unattended;
+
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong lastNumber = new AtomicLong();
@@ -63,6 +71,7 @@ public final class ActiveFills {
      *
      * @param uncacheable keys whose last response was not stored
      * @param tooLarge keys whose body, of unknown length, turned out too large for the slab
+     * @param unread keys whose fill was stopped because nobody read it
      */
     record Shared(
             ResponseStore store,
@@ -78,6 +87,7 @@ public final class ActiveFills {
             Clock clock,
             UncacheableKeys uncacheable,
             UncacheableKeys tooLarge,
+            UncacheableKeys unread,
             RecentFills recent) {
 
         /** Records a response that is not stored, although the client gets only a part of it. */
@@ -135,7 +145,7 @@ public final class ActiveFills {
             EdgeCounters counters,
             Limits limits,
             Clock clock) {
-        this.slots = new FillSlots(limits.maxFills());
+        this.unattended = new Budget(limits.maxFills());
         this.shared =
                 new Shared(
                         store,
@@ -149,6 +159,7 @@ public final class ActiveFills {
                         counters,
                         limits,
                         clock,
+                        new UncacheableKeys(),
                         new UncacheableKeys(),
                         new UncacheableKeys(),
                         new RecentFills());
@@ -168,7 +179,9 @@ public final class ActiveFills {
                         ? EXCLUSIVE
                         : sharedKey(request.key(), request.routeIdentity(), vary, request.head());
         if (key.equals(EXCLUSIVE)) {
-            newFill(key, request.toFetch(), request.eventLoop(), request.stale()).start(request);
+            Fill own = newFill(key, request.toFetch(), request.eventLoop(), request.stale());
+            request.whenGone(() -> own.leave(request));
+            own.start(request);
             return;
         }
         // Before the lookup: a fill that a purge has superseded is then recognized as such.
@@ -191,6 +204,7 @@ public final class ActiveFills {
             request.retry();
             return;
         }
+        request.whenGone(() -> fill.leave(request));
         if (joined.isNew()) {
             fill.start(request);
             return;
@@ -308,8 +322,28 @@ public final class ActiveFills {
         joinable.remove(key, fill);
     }
 
-    FillSlots slots() {
-        return slots;
+    /**
+     * Charges the client of a fill that has no initiator.
+     *
+     * @param onRevoked called on any thread; must not block
+     * @return the account for {@link #release}; null if this fill is the one to lose
+     */
+    Budget.@Nullable Account charge(FillRequest request, Runnable onRevoked) {
+        long bytes = request.head().fields().sizeBytes() + request.key().length();
+        synchronized (unattended) {
+            Budget.Account account = unattended.open(request.caller().client(), onRevoked);
+            if (account.charge(1 + bytes / HEAD_BYTES_PER_PLACE)) {
+                return account;
+            }
+            account.close();
+            return null;
+        }
+    }
+
+    void release(Budget.Account account) {
+        synchronized (unattended) {
+            account.close();
+        }
     }
 
     /** Counts a fill that is starting, until {@link #ended}. */
@@ -352,14 +386,16 @@ public final class ActiveFills {
         return shared.tooLarge().contains(key, System.nanoTime());
     }
 
-    /** Returns the number of running fills, including those that have released their slot. */
+    /** Returns the number of running fills. */
     public int running() {
         return running.get();
     }
 
-    /** Returns the number of slots in use, of all origins. */
-    public int usedSlots() {
-        return slots.used();
+    /** Returns how much of {@code max-fills} is in use. */
+    public int unattended() {
+        synchronized (unattended) {
+            return (int) unattended.used();
+        }
     }
 
     /** Returns the number of requests that wait for a fill. */

@@ -2,7 +2,9 @@ package io.neurocache.edge.fill;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -39,12 +41,14 @@ import org.jspecify.annotations.Nullable;
  *                304 for the stored response              CLOSED: all get the stored response
  *                304 for something else                   CLOSED: it is removed, all retry
  *                error response, stale-if-error applies   CLOSED: each gets its stale response
- *                no slot, bad request, failure, deadline  CLOSED: stale response or an error
+ *                bad request, failure, deadline           CLOSED: stale response or an error
+ *                the origin is slow                       continues, for its initiator only
  *                superseded by a purge, no request waits  CLOSED
  * STREAMING      body complete                            CLOSED: published, readers finish
  *                upstream failure                         CLOSED: not stored, responses aborted
  *                outgrew the slab, superseded, deadline   continues, for its current readers only
  *                the same, all readers gone               CLOSED: not stored
+ *                large, new, and all readers gone         CLOSED: not stored
  * RELAYING       no initiator                             CLOSED: response dropped
  *                200 to a conditional or range request    CLOSED: initiator bypasses the cache
  *                body complete                            CLOSED: response finished
@@ -56,12 +60,13 @@ import org.jspecify.annotations.Nullable;
  * otherwise it retries. The same purge keeps a complete response from being published ({@link
  * PurgeGuard}).
  *
- * <p>The fill owns the upstream call, its slot in {@link ActiveFills}, a reference to the stored
+ * <p>The fill owns the upstream call, its account in {@link ActiveFills}, a reference to the stored
  * response being validated, the space for the new one, and the waiting requests. {@link #close} is
  * the only way to end it and releases all of them.
  *
- * <p>A response that is being stored is fetched to its end even if all clients disconnect, unless
- * new requests can no longer join.
+ * <p>A fill continues when all its clients have left, so that the next ones find the response. That
+ * ends if new requests can no longer join, if too many such fills run, or if much of the body is
+ * missing and nobody has asked for the object before.
  *
  * <p>Confined to one event loop, that of the initiator, except for the methods that say otherwise.
  */
@@ -74,6 +79,7 @@ final class Fill implements OriginListener {
     private final String fillKey;
     private final FillRequest request;
     private final EventLoop loop;
+    private final Object client;
     private final long number;
     private final long startMillis;
     private final PurgeGuard purgeGuard;
@@ -89,8 +95,17 @@ final class Fill implements OriginListener {
     /** Whether it is counted in {@link ActiveFills#running}. */
     private boolean isRunning;
 
-    /** Whether it occupies a slot in {@link ActiveFills}. Detached fills do not. */
-    private boolean holdsSlot;
+    /** Charged once no exchange pays for the fill. */
+    private Budget.@Nullable Account account;
+
+    /** Whether a large body is worth fetching without a reader. */
+    private boolean isWanted;
+
+    /** Whether the waiting requests are getting their readers, so that these are not all there. */
+    private boolean isDelivering;
+
+    /** Whether the initiator gets more time if the origin is slow. */
+    private boolean mayWaitLonger;
 
     /** Whether other requests can no longer join, so that only its readers keep it alive. */
     private boolean isDetached;
@@ -134,12 +149,13 @@ final class Fill implements OriginListener {
         this.fillKey = fillKey;
         this.request = request;
         this.loop = loop;
+        this.client = request.caller().client();
         this.number = number;
         this.startMillis = shared.clock().millis();
         this.purgeGuard =
                 new PurgeGuard(
                         shared.cluster(), shared.variants(), request.key(), request.originsId());
-        this.waiting = new WaitingRequests(shared.limits().maxWaiters(), fills.waitingCounter());
+        this.waiting = new WaitingRequests(fills.waitingCounter());
         this.delivery =
                 new FillDelivery(
                         waiting,
@@ -164,19 +180,30 @@ final class Fill implements OriginListener {
 
     /** Sends the request. Called once, before anything else on the fill's event loop. */
     void start(@Nullable WaitingRequest initiator) {
-        if (initiator != null) {
-            waiting.setInitiator(initiator);
-        }
         isRunning = true;
         fills.started();
-        holdsSlot = fills.slots().tryAcquire(request.origins());
-        if (!holdsSlot) {
-            fail(OriginFailure.Kind.OVERLOADED, "too many fetches in progress");
+        isWanted =
+                initiator == null
+                        || validation != null
+                        || shared.unread().contains(request.key(), System.nanoTime());
+        if (initiator == null) {
+            continueUnattended();
+        } else if (initiator.isGone()) {
+            close(initiator::cancel);
+        } else {
+            waiting.setInitiator(initiator);
+            mayWaitLonger = validation == null && request.mayWaitLonger();
+        }
+        if (state == State.CLOSED) {
             return;
         }
         boolean isSent = false;
         try {
-            startDeadline(request.timeout());
+            OriginGroup origins = request.origins();
+            startDeadline(
+                    mayWaitLonger && origins != null
+                            ? origins.responseTimeout()
+                            : request.timeout());
             ResponseHead stored = validation == null ? null : validation.stored();
             FetchRequest fetch = request.toFetch(shared.requests(), stored, !fillKey.isEmpty());
             call = shared.upstreams().fetch(loop, fetch, this);
@@ -201,11 +228,18 @@ final class Fill implements OriginListener {
      */
     private void onDeadline() {
         switch (state) {
-            case AWAITING_HEAD -> fail(OriginFailure.Kind.TIMEOUT, "no address responded in time");
+            case AWAITING_HEAD -> {
+                OriginGroup origins = request.origins();
+                if (mayWaitLonger && origins != null) {
+                    mayWaitLonger = false;
+                    waitLonger(origins);
+                } else {
+                    fail(OriginFailure.Kind.TIMEOUT, "no address responded in time");
+                }
+            }
             case STREAMING -> {
                 if (isSlow) {
-                    detach();
-                    continueForReaders();
+                    dismiss();
                 } else {
                     isSlow = true;
                     releaseDeferred();
@@ -216,7 +250,25 @@ final class Fill implements OriginListener {
         }
     }
 
-    // ---- Requests arrive.
+    /**
+     * Makes a slow fetch its initiator's own. It may be a report or a long poll, which must not run
+     * twice, or it may hang, which must not hold up others. Runs just before the call would time
+     * out.
+     */
+    private void waitLonger(OriginGroup origins) {
+        if (waiting.initiator() == null || call == null) {
+            startDeadline(request.timeout().minus(origins.responseTimeout()));
+            return;
+        }
+        startDeadline(request.timeout().plus(origins.rules().headTimeout()));
+        call.waitForClient();
+        detach();
+        delivery.dismissJoined(
+                new OriginFailure(
+                        OriginFailure.Kind.TIMEOUT, call.upstream(), "no response in time"));
+    }
+
+    // ---- Requests arrive and leave.
 
     /** Adds a request that waits for the result, or retries it. Safe from any thread. */
     void join(WaitingRequest waitingRequest) {
@@ -225,10 +277,11 @@ final class Fill implements OriginListener {
             return;
         }
         FillResponse current = response;
-        if (state == State.AWAITING_HEAD) {
-            if (!waiting.join(waitingRequest)) {
-                waitingRequest.reject();
-            }
+        isWanted = true;
+        if (waitingRequest.isGone()) {
+            waitingRequest.cancel();
+        } else if (state == State.AWAITING_HEAD && !isDetached) {
+            waiting.join(waitingRequest);
         } else if (state == State.STREAMING && current != null) {
             delivery.share(waitingRequest, current, source());
         } else {
@@ -240,10 +293,52 @@ final class Fill implements OriginListener {
     void defer(WaitingRequest waitingRequest) {
         if (!loop.inEventLoop()) {
             loop.execute(() -> defer(waitingRequest));
-        } else if (!waiting.isDeferring()) {
+        } else if (waitingRequest.isGone()) {
+            waitingRequest.cancel();
+        } else if (waiting.isDeferring()) {
+            waiting.defer(waitingRequest);
+        } else {
             waitingRequest.retry();
-        } else if (!waiting.defer(waitingRequest)) {
-            waitingRequest.reject();
+        }
+    }
+
+    /** Removes a request whose client has left, if it still waits. Safe from any thread. */
+    void leave(WaitingRequest waitingRequest) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> leave(waitingRequest));
+            return;
+        }
+        boolean wasInitiator = waitingRequest.equals(waiting.initiator());
+        if (waiting.remove(waitingRequest)) {
+            waitingRequest.cancel();
+        }
+        if (wasInitiator && (isDetached || fillKey.isEmpty())) {
+            close(Fill::deliverNothing);
+        } else if (wasInitiator) {
+            continueUnattended();
+        }
+    }
+
+    private void continueUnattended() {
+        if (account == null) {
+            account = fills.charge(request, this::dismissLater);
+            if (account == null) {
+                dismiss();
+            }
+        }
+    }
+
+    private void dismissLater() {
+        loop.execute(this::dismiss);
+    }
+
+    /** Continues only for the clients that are reading the response. Those that wait retry. */
+    private void dismiss() {
+        if (state == State.AWAITING_HEAD) {
+            close(Fill::deliverNothing);
+        } else if (state == State.STREAMING) {
+            detach();
+            continueForReaders();
         }
     }
 
@@ -264,11 +359,8 @@ final class Fill implements OriginListener {
      */
     void superseded() {
         loop.execute(() -> {
-            if (state == State.AWAITING_HEAD && waiting.isEmpty()) {
-                close(Fill::deliverNothing);
-            } else if (state == State.STREAMING) {
-                detach();
-                continueForReaders();
+            if (waiting.isEmpty()) {
+                dismiss();
             }
         });
     }
@@ -353,9 +445,15 @@ final class Fill implements OriginListener {
             relay(received, bodyLength, Storability.Reason.TOO_LARGE);
             return;
         }
-        ObjectWriter writer = shared.store().writer(placement.key(), meta, bodyLength);
-        if (writer.handle() == Slab.NONE) {
-            writer.abort();
+        long bytes = Math.max(bodyLength, 1);
+        ObjectWriter writer =
+                shared.store().pins().makeRoom(client, bytes, bytes)
+                        ? shared.store().writer(placement.key(), meta, bodyLength)
+                        : null;
+        if (writer == null || writer.handle() == Slab.NONE) {
+            if (writer != null) {
+                writer.abort();
+            }
             shared.counters().notStored.increment();
             relay(received, bodyLength, Storability.Reason.NO_ROOM);
             return;
@@ -372,10 +470,14 @@ final class Fill implements OriginListener {
                         this::continueForReaders);
         response = stored;
         state = State.STREAMING;
+        stored.reserve(0, client, this::dismissLater);
+        isDelivering = true;
         delivery.stream(stored, source());
+        isDelivering = false;
         if (!stored.isShort()) {
             releaseDeferred();
         }
+        continueForReaders();
     }
 
     @Override
@@ -384,9 +486,11 @@ final class Fill implements OriginListener {
         if (state == State.RELAYING && relay != null) {
             relay.data(data);
         } else if (state == State.STREAMING && current != null) {
+            current.reserve(data.readableBytes(), client, this::dismissLater);
             if (!current.append(data)) {
                 overflow(data, current);
             }
+            continueForReaders();
         } else {
             data.release();
         }
@@ -402,35 +506,43 @@ final class Fill implements OriginListener {
         if (current.overflow(data) && call != null) {
             call.pause();
         }
-        continueForReaders();
     }
 
     /**
-     * Called when readers read or left. Once nobody else can join, they decide how long the fill
-     * lasts, and how fast it goes if the body has outgrown the slab.
+     * Called when bytes arrived, or readers read or left. Decides whether the fill goes on without
+     * readers, and how fast it goes if the body has outgrown the slab.
      */
     private void continueForReaders() {
         FillResponse current = response;
-        if (state != State.STREAMING || !isDetached || current == null) {
+        if (state != State.STREAMING || isDelivering || current == null) {
             return;
         }
-        if (!current.hasReaders()) {
+        if (current.hasReaders()) {
+            if (current.isOverflowing() && current.wantsMore() && call != null) {
+                call.resume();
+            }
+        } else if (isDetached) {
             close(Fill::deliverNothing);
-        } else if (current.isOverflowing() && current.wantsMore() && call != null) {
-            call.resume();
+        } else if (!isWanted && current.isFarFromComplete()) {
+            shared.unread().add(request.key(), current.status(), System.nanoTime());
+            shared.counters().notStored.increment();
+            shared.history().notStored(request.key(), Storability.Reason.NOT_READ);
+            close(Fill::deliverNothing);
+        } else {
+            continueUnattended();
         }
     }
 
     @Override
     public void end(Fields trailers) {
         FillResponse current = response;
-        OriginListener client = relay;
+        OriginListener receiver = relay;
         isComplete = true;
         if (current != null && !current.isOverflowing()) {
             // Before the fill is removed: the next request then finds one or the other.
             current.commit(source().peer(), number, delivery.startNanos(), request.cost());
         }
-        close(client == null ? Fill::deliverNothing : () -> client.end(trailers));
+        close(receiver == null ? Fill::deliverNothing : () -> receiver.end(trailers));
     }
 
     // ---- The response is not stored: only the initiator gets it.
@@ -453,10 +565,10 @@ final class Fill implements OriginListener {
             shared.recordWhole(request, head, reason, running.upstream(), startMillis);
             close(initiator::forward);
         } else {
-            OriginListener client =
+            OriginListener receiver =
                     initiator.pass(running, () -> close(Fill::deliverNothing), reason);
-            relay = client;
-            client.head(head, bodyLength);
+            relay = receiver;
+            receiver.head(head, bodyLength);
         }
     }
 
@@ -469,12 +581,12 @@ final class Fill implements OriginListener {
     @Override
     public void failed(OriginFailure failure) {
         shared.recordFailure(request.key(), failure, state == State.STREAMING);
-        OriginListener client = relay;
+        OriginListener receiver = relay;
         switch (state) {
             case AWAITING_HEAD -> close(() -> delivery.fail(failure));
             case STREAMING, CLOSED -> close(Fill::deliverNothing);
             case RELAYING ->
-                    close(client == null ? Fill::deliverNothing : () -> client.failed(failure));
+                    close(receiver == null ? Fill::deliverNothing : () -> receiver.failed(failure));
         }
     }
 
@@ -486,17 +598,13 @@ final class Fill implements OriginListener {
     // ---- The end.
 
     /**
-     * Makes the fill invisible to new requests, frees its slot and releases the deferred requests.
-     * The response may continue for its current readers; it no longer blocks other fetches.
+     * Makes the fill invisible to new requests and releases the deferred requests. The response may
+     * continue for its current readers.
      */
     private void detach() {
         isDetached = true;
         if (!fillKey.isEmpty()) {
             fills.remove(fillKey, this);
-        }
-        if (holdsSlot) {
-            holdsSlot = false;
-            fills.slots().release(request.origins());
         }
         releaseDeferred();
     }
@@ -539,6 +647,9 @@ final class Fill implements OriginListener {
                 validation.close();
             }
             purgeGuard.close();
+            if (account != null) {
+                fills.release(account);
+            }
             if (isRunning) {
                 fills.ended();
             }

@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.Pins;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.slab.Slab;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FillBody {
     private final Slab slab;
+    private final Pins pins;
     private final ObjectWriter writer;
     private final long length;
     private final EventLoop loop;
@@ -39,16 +42,17 @@ final class FillBody {
      *
      * @param writer writes it to the slab; owned by the fill
      * @param length of the body in bytes, -1 if unknown
-     * @param onReaderProgress called on the fill's event loop when a reader of an overflow advanced
-     *     or left
+     * @param onReaderProgress called on the fill's event loop when a reader left, or advanced in an
+     *     overflow
      */
     FillBody(
-            Slab slab,
+            ResponseStore store,
             ObjectWriter writer,
             long length,
             EventLoop loop,
             Runnable onReaderProgress) {
-        this.slab = slab;
+        this.slab = store.slab();
+        this.pins = store.pins();
         this.writer = writer;
         this.length = length;
         this.loop = loop;
@@ -178,6 +182,11 @@ final class FillBody {
             current.setPosition(this, position + bytes.readableBytes());
             onLoop(loop, onReaderProgress);
             return bytes;
+        }
+
+        @Override
+        public Pins.Pin pin(Object client, Runnable onRevoked) {
+            return pins.pin(writer.handle(), Math.max(length, writer.written()), client, onRevoked);
         }
 
         @Override

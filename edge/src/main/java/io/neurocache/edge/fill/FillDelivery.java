@@ -114,17 +114,30 @@ final class FillDelivery {
                 });
     }
 
-    /** Reports a failure to all. */
+    /** Reports a failure to all. An overload may concern only the share of the initiator. */
     void fail(OriginFailure failure) {
-        // A soft purge does not forbid to serve a stale response.
-        boolean isPurged = purgeGuard.verdict().compareTo(Verdict.SOFT_PURGED) > 0;
-        boolean isLongPoll = failure.kind() == OriginFailure.Kind.TIMEOUT && !waiting.isShared();
+        boolean isPurged = isPurged();
+        if (failure.kind() == OriginFailure.Kind.OVERLOADED) {
+            dismissJoined(failure);
+        }
         waiting.takeAll(
-                initiator -> {
-                    if (!isLongPoll || !initiator.keepWaiting()) {
-                        initiator.fail(failure, isPurged);
-                    }
-                },
+                initiator -> initiator.fail(failure, isPurged),
                 joined -> joined.fail(failure, isPurged));
+    }
+
+    /** Lets the joined requests try once more, and reports a failure to those that have. */
+    void dismissJoined(OriginFailure failure) {
+        for (WaitingRequest joined : waiting.takeJoined()) {
+            if (joined.attempts() == 0) {
+                joined.retry();
+            } else {
+                joined.fail(failure, isPurged());
+            }
+        }
+    }
+
+    /** A soft purge does not forbid to serve a stale response. */
+    private boolean isPurged() {
+        return purgeGuard.verdict().compareTo(Verdict.SOFT_PURGED) > 0;
     }
 }

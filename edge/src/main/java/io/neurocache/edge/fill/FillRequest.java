@@ -1,5 +1,6 @@
 package io.neurocache.edge.fill;
 
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.http.RequestHead;
@@ -36,6 +37,17 @@ public record FillRequest(
         return client.key();
     }
 
+    /** Returns the client that is charged for the fill. */
+    Caller caller() {
+        return Caller.of(client.visitor().address());
+    }
+
+    /** Returns whether a client may wait longer for the origin than a shared fetch does. */
+    boolean mayWaitLonger() {
+        return origins != null
+                && origins.rules().headTimeout().compareTo(origins.responseTimeout()) > 0;
+    }
+
     /** Returns what fetches from the origins cost. */
     OriginCost cost() {
         return origins == null ? OriginCost.NONE : origins.rules().cost();
@@ -63,6 +75,7 @@ public record FillRequest(
                 originsId,
                 mayAskPeers ? requests.toPeers(client, toOrigin) : null,
                 toOrigin,
-                origins);
+                origins,
+                caller());
     }
 }

@@ -8,12 +8,14 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.WriteResult;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response while it is written to the slab and streamed to clients.
@@ -33,6 +35,8 @@ final class FillResponse {
     private final byte[] meta;
     private final long length;
     private WriteResult written = WriteResult.OK;
+    private Pins.@Nullable Pin pin;
+    private long pinnedBytes = Pins.LARGE_BYTES;
 
     /**
      * Creates a response whose body is still empty.
@@ -58,7 +62,7 @@ final class FillResponse {
         this.meta = meta;
         this.head = StoredHead.of(meta);
         this.length = length;
-        this.body = new FillBody(shared.store().slab(), writer, length, loop, onReaderProgress);
+        this.body = new FillBody(shared.store(), writer, length, loop, onReaderProgress);
         purgeGuard.setTags(head.tags());
     }
 
@@ -80,6 +84,37 @@ final class FillResponse {
         return length >= 0 && length <= SHORT_BYTES;
     }
 
+    /** Returns whether much of the body is still to come, as far as that is known. */
+    boolean isFarFromComplete() {
+        return (length < 0 ? writer.written() : length - writer.written()) > Pins.LARGE_BYTES;
+    }
+
+    /**
+     * Charges a client for a large body before more bytes are appended. If there is no room for a
+     * body of unknown length, it overflows from here on.
+     *
+     * @param onRevoked see {@link Pins#pin}
+     */
+    void reserve(int moreBytes, Object client, Runnable onRevoked) {
+        long needed = Math.max(length, writer.written() + moreBytes);
+        if (needed <= pinnedBytes || written != WriteResult.OK) {
+            return;
+        }
+        Pins pins = shared.store().pins();
+        long bytes = length < 0 ? needed + Pins.LARGE_BYTES / 4 : length;
+        if (length < 0
+                && !pins.makeRoom(client, pin == null ? bytes : bytes - pinnedBytes, bytes)) {
+            written = WriteResult.FULL;
+            return;
+        }
+        pinnedBytes = bytes;
+        if (pin == null) {
+            pin = pins.pin(writer.handle(), bytes, client, onRevoked);
+        } else {
+            pin.grow(bytes);
+        }
+    }
+
     /** Opens the response for another client, which reads it on the given event loop. */
     SelectedResponse open(EventLoop readersLoop) {
         return SelectedResponse.growing(StoredHead.of(meta), meta, body.open(readersLoop), length);
@@ -95,7 +130,7 @@ final class FillResponse {
      * for all of them, returns false and leaves the buffer with the caller.
      */
     boolean append(ByteBuf data) {
-        if (isOverflowing()) {
+        if (written != WriteResult.OK) {
             return false;
         }
         written = writer.write(data);
@@ -171,6 +206,9 @@ final class FillResponse {
 
     /** Aborts the writer unless it has committed, and lets readers finish or fail. */
     void end(BodyReader.State state) {
+        if (pin != null) {
+            pin.close();
+        }
         writer.abort();
         body.end(state);
     }

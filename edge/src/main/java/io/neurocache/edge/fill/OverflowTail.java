@@ -13,7 +13,7 @@ import java.util.IdentityHashMap;
  */
 final class OverflowTail {
     /** The size above which the upstream is paused. */
-    static final int HIGH_BYTES = 1024 * 1024;
+    static final int HIGH_BYTES = 64 * 1024;
 
     private final IdentityHashMap<Object, Long> positions = new IdentityHashMap<>();
     private final ArrayDeque<ByteBuf> chunks = new ArrayDeque<>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request that waits for a fill. It keeps the stale response that it found until it gets exactly
  * one outcome: {@link #serve}, {@link #serveStale}, {@link #pass}, {@link #forward}, {@link
- * #retry}, {@link #fail} or {@link #reject}.
+ * #retry}, {@link #fail} or {@link #cancel}.
  *
  * <p>Outcomes are called on the fill's event loop, which for the request that started the fill is
  * its own. The request continues on its own event loop.
@@ -45,6 +45,12 @@ public interface WaitingRequest {
 
     /** Passes on an interim response. Only for the request that started the fill. */
     void interim(ResponseHead head);
+
+    /** Sets what to run, on its event loop, when its client leaves or has left. Called there. */
+    void whenGone(Runnable action);
+
+    /** Returns whether its client has left. Safe from any thread. */
+    boolean isGone();
 
     // ---- Outcomes.
 
@@ -88,12 +94,6 @@ public interface WaitingRequest {
      */
     void fail(OriginFailure failure, boolean isPurged);
 
-    /**
-     * The origin is silent, and no other request waits for the response: it may be a long poll. If
-     * the client may wait longer, sends the request again on its own and returns true.
-     */
-    boolean keepWaiting();
-
-    /** Responds that too many requests wait for the object. */
-    void reject();
+    /** Releases what it holds, because its client has left. */
+    void cancel();
 }

@@ -1,7 +1,8 @@
 package io.neurocache.edge.fill;
 
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -10,24 +11,23 @@ import org.jspecify.annotations.Nullable;
  * The requests that wait for a fill: the initiator, which gets any response; joined requests, which
  * get it if it may be shared; and deferred requests, which retry when the fill is over.
  *
+ * <p>The memory budget limits their number: each has an exchange, and is removed when that ends.
+ *
  * <p>Confined to the fill's event loop.
  */
 final class WaitingRequests {
-    private final int max;
     private final AtomicInteger total;
     private @Nullable WaitingRequest initiator;
-    private List<WaitingRequest> joined = new ArrayList<>(4);
-    private List<WaitingRequest> deferred = new ArrayList<>(0);
+    private final Set<WaitingRequest> joined = new LinkedHashSet<>();
+    private final Set<WaitingRequest> deferred = new LinkedHashSet<>();
     private boolean isDeferring = true;
 
     /**
      * Creates an empty set.
      *
-     * @param max the number of requests that may wait
      * @param total counts those of all fills
      */
-    WaitingRequests(int max, AtomicInteger total) {
-        this.max = max;
+    WaitingRequests(AtomicInteger total) {
         this.total = total;
     }
 
@@ -41,33 +41,30 @@ final class WaitingRequests {
         total.incrementAndGet();
     }
 
-    /** Adds a joined request; returns false if too many are waiting. */
-    boolean join(WaitingRequest request) {
-        return add(request, joined);
+    void join(WaitingRequest request) {
+        joined.add(request);
+        total.incrementAndGet();
     }
 
-    /** Adds a deferred request; returns false if too many are waiting. */
-    boolean defer(WaitingRequest request) {
-        return add(request, deferred);
+    void defer(WaitingRequest request) {
+        deferred.add(request);
+        total.incrementAndGet();
     }
 
-    private boolean add(WaitingRequest request, List<WaitingRequest> to) {
-        int initiators = initiator == null ? 0 : 1;
-        if (initiators + joined.size() + deferred.size() >= max) {
+    /** Removes a request of any kind. Returns false if it does not wait here. */
+    boolean remove(WaitingRequest request) {
+        if (request.equals(initiator)) {
+            initiator = null;
+        } else if (!joined.remove(request) && !deferred.remove(request)) {
             return false;
         }
-        total.incrementAndGet();
-        return to.add(request);
+        total.decrementAndGet();
+        return true;
     }
 
     /** Returns whether no request waits for the response. */
     boolean isEmpty() {
         return initiator == null && joined.isEmpty();
-    }
-
-    /** Returns whether more than the initiator waits for the response. */
-    boolean isShared() {
-        return !joined.isEmpty();
     }
 
     @Nullable WaitingRequest takeInitiator() {
@@ -78,8 +75,12 @@ final class WaitingRequests {
     }
 
     List<WaitingRequest> takeJoined() {
-        List<WaitingRequest> taken = joined;
-        joined = new ArrayList<>(0);
+        return take(joined);
+    }
+
+    private List<WaitingRequest> take(Set<WaitingRequest> from) {
+        List<WaitingRequest> taken = List.copyOf(from);
+        from.clear();
         total.addAndGet(-taken.size());
         return taken;
     }
@@ -101,9 +102,6 @@ final class WaitingRequests {
     /** Removes and returns the deferred requests. Later ones should retry at once. */
     List<WaitingRequest> stopDeferring() {
         isDeferring = false;
-        List<WaitingRequest> taken = deferred;
-        deferred = new ArrayList<>(0);
-        total.addAndGet(-taken.size());
-        return taken;
+        return take(deferred);
     }
 }

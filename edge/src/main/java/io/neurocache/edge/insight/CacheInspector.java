@@ -36,13 +36,14 @@ public interface CacheInspector {
      * What requests use.
      *
      * @param fills the number of fetches in progress
-     * @param slots the number of them that count against the limit
+     * @param unattended what those without an initiator use of {@code max-fills}
      * @param waiting the number of requests that wait for them
      * @param objects the number of objects in the slab that are being read or written
+     * @param pinnedBytes the size of those for which clients are charged
      */
-    record InUse(int fills, int slots, int waiting, int objects) {
+    record InUse(int fills, int unattended, int waiting, int objects, long pinnedBytes) {
         /** Nothing. */
-        public static final InUse NOTHING = new InUse(0, 0, 0, 0);
+        public static final InUse NOTHING = new InUse(0, 0, 0, 0, 0);
     }
 
     /** Records a hit for the eviction policy only. */

@@ -82,6 +82,8 @@ public final class Storability {
         TOO_LARGE("too-large", "Content-Length"),
         /** There was no space for it. */
         NO_ROOM("no-room", ""),
+        /** It is large, was requested for the first time, and nobody read it to its end. */
+        NOT_READ("not-read", ""),
         /** The cache is full, and other objects are requested more often. */
         NOT_ADMITTED("not-admitted", "");
 

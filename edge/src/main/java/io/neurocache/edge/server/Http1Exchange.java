@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.util.AttributeMap;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
@@ -81,6 +82,11 @@ final class Http1Exchange extends BaseExchange {
     @Override
     public InetSocketAddress remoteAddress() {
         return ProxyProtocol.clientAddress(connection.context().channel());
+    }
+
+    @Override
+    public AttributeMap connection() {
+        return connection.context().channel();
     }
 
     @Override

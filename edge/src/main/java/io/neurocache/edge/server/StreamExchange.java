@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.util.AttributeMap;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -58,6 +59,11 @@ final class StreamExchange extends BaseExchange {
     @Override
     public InetSocketAddress remoteAddress() {
         return remoteAddress;
+    }
+
+    @Override
+    public AttributeMap connection() {
+        return channel.parent();
     }
 
     @Override

@@ -30,6 +30,9 @@ public interface BodyReader {
     /** Sets the action that is run when there are more bytes, and runs it for the first time. */
     void follow(Runnable onProgress);
 
+    /** Charges a client for the object until the pin is closed; see {@link Pins#pin}. */
+    Pins.Pin pin(Object client, Runnable onRevoked);
+
     /** Releases the object. Called once, unless {@link #takeWhole} returned the body. */
     void release();
 

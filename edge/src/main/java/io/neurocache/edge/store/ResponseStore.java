@@ -33,12 +33,14 @@ public final class ResponseStore implements AutoCloseable {
     private static final int COPY_BUFFER_BYTES = 64 * 1024;
 
     private final Slab slab;
+    private final Pins pins;
     private final Evictor evictor;
     private final UsageBuffer uses = new UsageBuffer();
 
     private ResponseStore(Slab slab, Evictor evictor) {
         this.slab = slab;
         this.evictor = evictor;
+        this.pins = new Pins(slab.stats().dataBytes(), slab.maxBodyBytes());
     }
 
     /**
@@ -67,6 +69,11 @@ public final class ResponseStore implements AutoCloseable {
      */
     public List<String> stagedKeys() {
         return evictor.foundAside();
+    }
+
+    /** Returns what clients pin in the slab. */
+    public Pins pins() {
+        return pins;
     }
 
     /** Returns the slab. */

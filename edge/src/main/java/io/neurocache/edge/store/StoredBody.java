@@ -66,6 +66,11 @@ public final class StoredBody implements BodyReader {
     }
 
     @Override
+    public Pins.Pin pin(Object client, Runnable onRevoked) {
+        return store.pins().pin(handle, store.slab().bodyLength(handle), client, onRevoked);
+    }
+
+    @Override
     public void release() {
         store.slab().release(handle);
     }

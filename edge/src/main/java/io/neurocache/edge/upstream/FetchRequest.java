@@ -1,5 +1,6 @@
 package io.neurocache.edge.upstream;
 
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  *     preconditions and ranges; null if no peer may be used
  * @param toOrigin the request for the origin
  * @param origins the origin; null if there is none
+ * @param caller the client whose request has caused the fetch
  */
 public record FetchRequest(
         String key,
         long originsId,
         @Nullable RequestHead toPeers,
         RequestHead toOrigin,
-        @Nullable OriginGroup origins) {}
+        @Nullable OriginGroup origins,
+        Caller caller) {}

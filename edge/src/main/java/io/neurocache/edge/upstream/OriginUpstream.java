@@ -1,6 +1,7 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.client.OriginListener;
@@ -12,12 +13,15 @@ final class OriginUpstream implements Upstream {
     private final EventLoop loop;
     private final OriginGroup group;
     private final RequestHead toOrigin;
+    private final Caller caller;
 
     OriginUpstream(
             UpstreamSelector upstreamSelector,
             EventLoop loop,
             OriginGroup group,
-            RequestHead toOrigin) {
+            RequestHead toOrigin,
+            Caller caller) {
+        this.caller = caller;
         this.upstreamSelector = upstreamSelector;
         this.loop = loop;
         this.group = group;
@@ -39,6 +43,7 @@ final class OriginUpstream implements Upstream {
                         group,
                         UpstreamRequestBuilder.withRange(toOrigin, request.fields()),
                         0,
+                        caller,
                         listener);
     }
 }

@@ -113,6 +113,11 @@ final class PeerUpstream implements Upstream {
         }
 
         @Override
+        public void waitForClient() {
+            delegate().waitForClient();
+        }
+
+        @Override
         public String upstream() {
             return delegate().upstream();
         }

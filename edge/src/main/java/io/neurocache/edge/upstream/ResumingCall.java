@@ -64,6 +64,7 @@ public final class ResumingCall implements BodylessCall {
     private @Nullable OriginFailure interruption;
 
     private boolean paused;
+    private boolean waitsForClient;
     private boolean over;
 
     private ResumingCall(List<Upstream> sources, RequestHead request, OriginListener listener) {
@@ -94,6 +95,9 @@ public final class ResumingCall implements BodylessCall {
         attempt.call = call;
         if (paused) {
             call.pause();
+        }
+        if (waitsForClient) {
+            call.waitForClient();
         }
     }
 
@@ -195,6 +199,7 @@ public final class ResumingCall implements BodylessCall {
 
     @Override
     public void waitForClient() {
+        waitsForClient = true;
         Attempt busy = current;
         if (busy != null && busy.call != null) {
             busy.call.waitForClient();

@@ -44,7 +44,7 @@ public final class UpstreamSelector {
 
     private static final int MAX_FETCHERS = 2;
 
-    private static final long MAX_HELD_BYTES = 32L << 20;
+    private static final long MAX_HELD_BYTES = 8L << 20;
 
     private final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
 
@@ -198,7 +198,13 @@ public final class UpstreamSelector {
                                     known)));
         }
         if (group != null) {
-            sources.add(new OriginUpstream(this, call.loop(), group, fetchRequest.toOrigin()));
+            sources.add(
+                    new OriginUpstream(
+                            this,
+                            call.loop(),
+                            group,
+                            fetchRequest.toOrigin(),
+                            fetchRequest.caller()));
         }
         return sources;
     }

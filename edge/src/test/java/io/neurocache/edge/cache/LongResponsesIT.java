@@ -6,6 +6,7 @@ import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -17,7 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,12 +64,39 @@ class LongResponsesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST"})
-    void aLongPollIsNotCut(String method) throws Exception {
+    void aLongPollIsNeitherCutNorRepeated(String method) throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(LongResponsesIT::poll));
                 EdgeRig rig = rig(origin, OriginRules.DEFAULTS)) {
             HttpResponse<String> response = rig.send(method, "/poll?t=1", "");
             assertEquals(200, response.statusCode());
             assertEquals("news", response.body());
+            assertEquals(1, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aSlowFetchBecomesItsFirstClientsOwn() throws Exception {
+        CountDownLatch finish = new CountDownLatch(1);
+        AtomicInteger runs = new AtomicInteger();
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    int run = runs.incrementAndGet();
+                    if (run == 1 && !finish.await(20, TimeUnit.SECONDS)) {
+                        return;
+                    }
+                    with.send("HTTP/1.1 200 OK\r\nCache-Control: private\r\n");
+                    with.send("Content-Length: 1\r\n\r\n" + run);
+                });
+        try (FakeOrigin origin = FakeOrigin.start(script);
+                EdgeRig rig = rig(origin, OriginRules.DEFAULTS)) {
+            HttpRequest report = HttpRequest.newBuilder(rig.uri("/report")).build();
+            var first = rig.client().sendAsync(report, HttpResponse.BodyHandlers.ofString());
+            Await.until(() -> runs.get() == 1, () -> "no request to the origin");
+
+            assertEquals("2", rig.get("/report").body());
+            finish.countDown();
+            assertEquals("1", first.get(20, TimeUnit.SECONDS).body());
+            assertEquals(2, runs.get());
         }
     }
 

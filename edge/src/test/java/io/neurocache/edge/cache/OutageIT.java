@@ -118,14 +118,13 @@ class OutageIT {
                 answers.add(rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString()));
             }
             Await.until(
-                    () -> answers.stream().filter(CompletableFuture::isDone).count() == 20,
-                    () -> "refused: " + answers.stream().filter(CompletableFuture::isDone).count());
+                    () -> slow.requests().size() == 30, () -> "sent: " + slow.requests().size());
             for (int i = 0; i < 10; i++) {
                 assertEquals("quick", rig.get("/quick/" + i).body());
             }
             done.countDown();
             for (CompletableFuture<HttpResponse<String>> answer : answers) {
-                answer.get(20, TimeUnit.SECONDS);
+                assertEquals(204, answer.get(20, TimeUnit.SECONDS).statusCode());
             }
         }
     }

@@ -155,7 +155,7 @@ class OriginReuseIT {
     }
 
     @Test
-    void rejectsCallsIfTheQueueIsFull() {
+    void rejectsTheOldestCallIfTheQueueIsFull() {
         CountDownLatch go = new CountDownLatch(1);
         var held =
                 FakeOrigin.each((request, with) -> {
@@ -166,9 +166,9 @@ class OriginReuseIT {
                 FakeOrigin origin = FakeOrigin.start(held)) {
             OriginGroup group = OriginGroup.of(origin.address());
             RecordedCall served = rig.send(group, OriginRig.get("/"));
+            RecordedCall rejected = rig.send(group, OriginRig.get("/"));
             RecordedCall waiting = rig.send(group, OriginRig.get("/"));
-            RecordedCall rejected = rig.send(group, OriginRig.get("/")).await();
-            assertEquals(Kind.OVERLOADED, rejected.kind());
+            assertEquals(Kind.OVERLOADED, rejected.await().kind());
             go.countDown();
             assertEquals(200, served.await().status());
             assertEquals(200, waiting.await().status());

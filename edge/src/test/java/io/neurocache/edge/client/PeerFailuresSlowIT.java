@@ -158,6 +158,39 @@ class PeerFailuresSlowIT {
     }
 
     @Test
+    void aCallFailsAtOnceWhileManyResponsesArePaused() {
+        try (TestPeer peer = new TestPeer();
+                PeerRig rig = PeerRig.with(PeerRig.patient())) {
+            List<PeerFetch> paused = new ArrayList<>();
+            for (int i = 0; i < 16; i++) {
+                PeerFetch fetch =
+                        rig.fetch(peer.address()).onData(OriginCall::pause).get("/stall/10");
+                PeerRig.await("bytes", () -> fetch.received() > 0);
+                paused.add(fetch.with(OriginCall::pause));
+            }
+            assertEquals(
+                    Kind.OVERLOADED,
+                    rig.fetch(peer.address()).get("/bytes/1").await().failure().kind());
+
+            paused.forEach(fetch -> fetch.with(OriginCall::cancel));
+            assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
+        }
+    }
+
+    @Test
+    void aPeerDecidesHowLongAHeadMayTakeForOneClient() {
+        try (TestPeer peer = new TestPeer();
+                PeerRig rig = PeerRig.with(waiting(SURVIVABLE, LONG))) {
+            PeerFetch own = rig.fetch(peer.address()).get("/held").with(OriginCall::waitForClient);
+            PeerRig.await("the request", () -> peer.site.heldCount() == 1);
+            assertEquals(
+                    Kind.TIMEOUT, rig.fetch(peer.address()).get("/held").await().failure().kind());
+            peer.site.release();
+            assertEquals(404, own.await().status(), own::toString);
+        }
+    }
+
+    @Test
     void opensAnotherConnectionAfterGoAway() {
         try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));
                 TestPeer peer = new TestPeer()) {

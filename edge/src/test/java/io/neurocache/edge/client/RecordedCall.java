@@ -32,6 +32,7 @@ final class RecordedCall implements OriginListener {
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
     private volatile Consumer<ByteBuf> onData = this::keep;
+    private volatile Caller caller = new Caller("test", null);
     private volatile Runnable onHead = () -> {};
     private volatile Runnable onWritable = () -> {};
     private volatile @Nullable ResponseHead head;
@@ -52,6 +53,12 @@ final class RecordedCall implements OriginListener {
         return this;
     }
 
+    /** Sends it for a client. */
+    RecordedCall from(Object client) {
+        caller = new Caller(client, null);
+        return this;
+    }
+
     RecordedCall onHead(Runnable then) {
         onHead = then;
         return this;
@@ -66,7 +73,7 @@ final class RecordedCall implements OriginListener {
         loop.execute(() -> {
             sending = true;
             try {
-                call.complete(pool.send(loop, group, request, length, this));
+                call.complete(pool.send(loop, group, request, length, caller, this));
             } catch (IllegalArgumentException rejected) {
                 call.completeExceptionally(rejected);
             }

@@ -50,7 +50,7 @@ class FillBodyTest {
                         new EdgeCounters())) {
             EventLoop loop = new EmbeddedChannel().eventLoop();
             ObjectWriter writer = store.writer(new byte[] {'k'}, new byte[0], length);
-            FillBody body = new FillBody(store.slab(), writer, length, loop, () -> {});
+            FillBody body = new FillBody(store, writer, length, loop, () -> {});
             BodyReader reader = body.open(loop);
             assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[received])));
             if (state != State.GROWING) {

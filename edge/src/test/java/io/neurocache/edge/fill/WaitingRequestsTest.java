@@ -13,28 +13,30 @@ import org.junit.jupiter.api.Test;
 
 class WaitingRequestsTest {
     private final AtomicInteger total = new AtomicInteger();
-    private final WaitingRequests waitingRequests = new WaitingRequests(3, total);
+    private final WaitingRequests waitingRequests = new WaitingRequests(total);
 
     private static WaitingRequest waitingRequest() {
         return (WaitingRequest)
                 Proxy.newProxyInstance(
                         WaitingRequest.class.getClassLoader(),
                         new Class<?>[] {WaitingRequest.class},
-                        (_, _, _) -> null);
+                        (self, method, arguments) ->
+                                method.getName().equals("equals")
+                                        ? self.hashCode() == System.identityHashCode(arguments[0])
+                                        : (Object) System.identityHashCode(self));
     }
 
     @Test
-    void theLimitAppliesToAllKindsTogether() {
-        waitingRequests.setInitiator(waitingRequest());
-        assertTrue(waitingRequests.join(waitingRequest()));
-        assertTrue(waitingRequests.defer(waitingRequest()));
-
-        assertFalse(waitingRequests.join(waitingRequest()));
-        assertFalse(waitingRequests.defer(waitingRequest()));
-
-        waitingRequests.takeInitiator();
-        assertTrue(waitingRequests.defer(waitingRequest()));
+    void aRequestOfAnyKindCanBeRemovedOnce() {
+        List<WaitingRequest> all = List.of(waitingRequest(), waitingRequest(), waitingRequest());
+        waitingRequests.setInitiator(all.get(0));
+        waitingRequests.join(all.get(1));
+        waitingRequests.defer(all.get(2));
         assertEquals(3, total.get());
+
+        all.forEach(request -> assertTrue(waitingRequests.remove(request)));
+        all.forEach(request -> assertFalse(waitingRequests.remove(request)));
+        assertEquals(0, total.get());
     }
 
     @Test

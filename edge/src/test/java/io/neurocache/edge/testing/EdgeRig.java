@@ -287,6 +287,9 @@ public final class EdgeRig implements AutoCloseable {
             Await.until(
                     () -> edge.inspector().inUse().equals(CacheInspector.InUse.NOTHING),
                     () -> "left over: " + edge.inspector().inUse());
+            Await.until(
+                    () -> edge.originCounters().holding() == 0,
+                    () -> "calls to origins left over: " + edge.originCounters().holding());
         } finally {
             edge.close();
         }

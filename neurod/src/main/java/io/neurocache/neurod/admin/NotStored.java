@@ -62,7 +62,7 @@ final class NotStored {
             case CACHE_OFF -> Decider.ROUTE;
             case METHOD, REQUEST_BODY, REQUEST_NO_STORE, AUTHORIZATION, CREDENTIAL, SELECTOR ->
                     Decider.REQUEST;
-            case TOO_LARGE, NO_ROOM, NOT_ADMITTED -> Decider.CACHE;
+            case TOO_LARGE, NO_ROOM, NOT_READ, NOT_ADMITTED -> Decider.CACHE;
             case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
@@ -105,6 +105,7 @@ final class NotStored {
                             + " which a copy could be checked.";
             case TOO_LARGE -> "It is larger than the cache accepts.";
             case NO_ROOM -> "The cache had no space for it.";
+            case NOT_READ -> "It is large, and its first client did not read it to the end.";
             case NOT_ADMITTED -> "The cache is full of pages that are requested more often.";
         };
     }
@@ -142,6 +143,7 @@ final class NotStored {
                     new Change("Let the origin name it:", "Vary: " + field, Target.RESPONSE);
             case SET_COOKIE -> withoutCookie(report);
             case TOO_LARGE -> larger(report);
+            case NOT_READ -> Change.of("Nothing has to change: the next request stores it.");
             case NO_ROOM, NOT_ADMITTED ->
                     new Change("Use a larger cache:", "--slab-size 4g", Target.OPTIONS);
         };

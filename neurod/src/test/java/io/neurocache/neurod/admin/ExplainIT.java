@@ -48,6 +48,7 @@ class ExplainIT {
     private static final Set<String> ELSEWHERE =
             Set.of(
                     "no-room",
+                    "not-read",
                     "not-admitted",
                     "no-route",
                     "origin-failed",
@@ -510,6 +511,23 @@ class ExplainIT {
                 client.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
                 assertEquals('H', client.getInputStream().read());
                 assertEquals("interim", code(explain(rig, origins, "/chat")));
+            }
+        }
+    }
+
+    @Test
+    void explainsALargeResponseThatNobodyRead() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.always(
+                        FakeOrigin.lines(
+                                "HTTP/1.1 200 OK", FRESH, "Content-Length: 9000000", "", "ab"));
+        try (FakeOrigin origin = FakeOrigin.start(script)) {
+            Origins origins = origins(origin);
+            try (EdgeRig rig = EdgeRig.start(folder, origins.routes())) {
+                assertEquals("a", rig.get("/film", "Range", "bytes=0-0").body());
+                Await.until(
+                        () -> code(explain(rig, origins, "/film")).equals("not-read"),
+                        () -> explain(rig, origins, "/film"));
             }
         }
     }

@@ -75,6 +75,19 @@ public final class Budget {
         return found == null ? 0 : found.held;
     }
 
+    /** Returns the key of the client that holds most; null if no account is open. */
+    public @Nullable Object largestClient() {
+        return ranking.size() == 0 ? null : ranking.largest().key;
+    }
+
+    /** Revokes the largest account of that client. At least one account must be open. */
+    public void revokeLargest() {
+        Account loser = ranking.largest().accounts.largest();
+        revocations++;
+        loser.close();
+        loser.onRevoked.run();
+    }
+
     /** Returns how many accounts were revoked and charges denied. */
     public long revocations() {
         return revocations;

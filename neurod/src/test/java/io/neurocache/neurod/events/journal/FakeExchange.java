@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.util.AttributeMap;
+import io.netty.util.DefaultAttributeMap;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
@@ -140,6 +142,11 @@ final class FakeExchange implements Exchange {
     @Override
     public InetSocketAddress remoteAddress() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    }
+
+    @Override
+    public AttributeMap connection() {
+        return new DefaultAttributeMap();
     }
 
     @Override

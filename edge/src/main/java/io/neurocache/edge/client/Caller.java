@@ -1,0 +1,42 @@
+package io.neurocache.edge.client;
+
+import io.neurocache.base.Budget;
+import io.neurocache.edge.http.RequestHead;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client for which a request is sent to an origin. Immutable.
+ *
+ * @param client its key in a {@link Budget}
+ * @param login identifies its connection if it {@linkplain #authenticatesConnection authenticates
+ *     connections}; otherwise null. Connections to origins that it uses are then its own
+ */
+public record Caller(Object client, @Nullable Object login) {
+    /** The edge itself. */
+    static final Caller EDGE = new Caller("edge", null);
+
+    /** Returns the caller with an address. */
+    public static Caller of(InetAddress address) {
+        return new Caller(Budget.clientOf(address), null);
+    }
+
+    /**
+     * Returns whether a request has credentials that origins apply to all later requests on its
+     * connection (RFC 4559 §6).
+     */
+    public static boolean authenticatesConnection(RequestHead request) {
+        for (String value : request.fields().all("Authorization")) {
+            if (hasScheme(value, "NTLM")
+                    || hasScheme(value, "Negotiate")
+                    || hasScheme(value, "Kerberos")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasScheme(String credentials, String scheme) {
+        return credentials.regionMatches(true, 0, scheme, 0, scheme.length());
+    }
+}

@@ -1,0 +1,299 @@
+package io.neurocache.edge.cache;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.insight.CacheInspector.InUse;
+import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Http2Frames;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What one client can take from others: connections to the origin, fills, and the slab. */
+class FairSharesIT {
+    private static final int MAX_FILLS = 8;
+    private static final int FILM_BYTES = 14 << 20;
+    private static final String FRESH = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
+
+    @TempDir Path folder;
+
+    private final CountDownLatch finish = new CountDownLatch(1);
+    private final AtomicInteger heads = new AtomicInteger();
+    private final List<Socket> sockets = new ArrayList<>();
+    private final FakeOrigin origin = FakeOrigin.start(this::serve);
+    private EdgeRig rig;
+
+    @BeforeEach
+    void start() throws IOException {
+        Limits limits = Limits.DEFAULTS.with(Limit.IO_THREADS, 1).with(Limit.MAX_FILLS, MAX_FILLS);
+        rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()), limits, EdgeRig.SLAB_BYTES);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        finish.countDown();
+        try (origin) {
+            disconnectAll();
+            rig.close();
+        }
+    }
+
+    /** An origin that reads bodies only at /form, and signs connections in as NTLM does. */
+    private void serve(Conversation with) throws IOException, InterruptedException {
+        boolean isSignedIn = false;
+        for (var request = with.nextHead(); request != null; request = with.nextHead()) {
+            heads.incrementAndGet();
+            String authorization = String.valueOf(request.field("Authorization"));
+            isSignedIn |= authorization.endsWith(" proof");
+            switch (request.target().split("\\?", 2)[0]) {
+                case "/form" -> respond(with, "got " + with.readBody(request).length);
+                case "/inbox" -> {
+                    with.send("HTTP/1.1 " + (isSignedIn ? "200 OK" : "401 Unauthorized"));
+                    with.send("\r\nContent-Length: 0\r\n\r\n");
+                }
+                case "/slow" -> {
+                    finish.await();
+                    respond(with, "slow");
+                }
+                case "/film" -> respond(with, "f".repeat(FILM_BYTES));
+                case "/late-film" -> {
+                    with.send(FRESH + "Content-Length: " + FILM_BYTES + "\r\n\r\nff");
+                    finish.await();
+                    with.send("f".repeat(FILM_BYTES - 2));
+                }
+                default -> respond(with, "content of " + request.target());
+            }
+        }
+    }
+
+    private static void respond(Conversation with, String body) throws IOException {
+        with.send(FRESH + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+    }
+
+    /** Connects from the loopback address with this number, which is not that of the rig. */
+    private Socket connect(int client) throws IOException {
+        Socket socket = new Socket();
+        sockets.add(socket);
+        socket.setReceiveBufferSize(4096);
+        socket.setSoTimeout(20_000);
+        byte[] address = {127, 1, (byte) (client / 250), (byte) (client % 250 + 1)};
+        socket.bind(new InetSocketAddress(InetAddress.getByAddress(address), 0));
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), rig.port()));
+        return socket;
+    }
+
+    private Socket send(Socket socket, String line, String rest) throws IOException {
+        String request = line + " HTTP/1.1\r\nHost: 127.0.0.1:" + rig.port() + "\r\n" + rest;
+        socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+        return socket;
+    }
+
+    private Socket get(int client, String target) throws IOException {
+        return send(connect(client), "GET " + target, "\r\n");
+    }
+
+    private static String readHead(Socket socket) throws IOException {
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            int next = socket.getInputStream().read();
+            assertTrue(next >= 0, head::toString);
+            head.append((char) next);
+        }
+        return head.toString();
+    }
+
+    private void disconnectAll() throws IOException {
+        for (Socket socket : sockets) {
+            socket.setSoLinger(true, 0);
+            socket.close();
+        }
+        sockets.clear();
+    }
+
+    private void awaitInUse(Predicate<InUse> condition) {
+        Await.until(
+                () -> condition.test(rig.edge().inspector().inUse()),
+                () -> rig.edge().inspector().inUse().toString());
+    }
+
+    private void awaitHeads(int count) {
+        Await.until(() -> heads.get() >= count, () -> "at the origin: " + heads);
+    }
+
+    @Test
+    void aSmallBodyIsReadBeforeTheOriginIsAsked() throws Exception {
+        Socket slow =
+                send(connect(0), "POST /form", "Expect: 100-continue\r\nContent-Length: 4\r\n\r\n");
+        assertTrue(readHead(slow).startsWith("HTTP/1.1 100"));
+        assertEquals(0, rig.edge().originCounters().calls());
+
+        slow.getOutputStream().write("body".getBytes(ISO_8859_1));
+        assertTrue(readHead(slow).startsWith("HTTP/1.1 200"));
+        assertEquals("got 4", new String(slow.getInputStream().readNBytes(5), ISO_8859_1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 256})
+    void aVisitorIsServedBesideUploadsOnAllConnections(int addresses) throws Exception {
+        String start = "Content-Length: 1000000\r\n\r\n" + "x".repeat(130 << 10);
+        for (int i = 0; i < 256; i++) {
+            send(connect(i % addresses), "POST /form", start);
+        }
+        awaitHeads(256);
+        assertEquals("content of /page", rig.get("/page").body());
+    }
+
+    @Test
+    void aVisitorIsServedBesideMoreFillsThanConnections() throws Exception {
+        for (int i = 0; i < 300; i++) {
+            get(0, "/slow?" + i);
+        }
+        awaitHeads(256);
+        assertEquals("content of /page", rig.get("/page").body());
+    }
+
+    @Test
+    void requestsStopWaitingWhenTheirClientsLeave() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            get(0, "/slow");
+        }
+        awaitInUse(inUse -> inUse.waiting() == 20);
+        disconnectAll();
+        awaitInUse(inUse -> inUse.waiting() == 0 && inUse.unattended() == 1);
+
+        finish.countDown();
+        assertEquals("slow", rig.get("/slow").body());
+        assertEquals(1, heads.get());
+    }
+
+    @Test
+    void theClientThatLeavesMostFillsBehindLosesThem() throws Exception {
+        get(1, "/slow?visitor");
+        awaitHeads(1);
+        disconnectAll();
+        for (int i = 0; i < 30; i++) {
+            get(0, "/slow?" + i);
+        }
+        awaitHeads(31);
+        disconnectAll();
+        awaitInUse(inUse -> inUse.waiting() == 0 && inUse.fills() == MAX_FILLS);
+
+        finish.countDown();
+        assertEquals("slow", rig.get("/slow?visitor").body());
+        assertEquals(31, heads.get());
+    }
+
+    @Test
+    void aLargeFillWithoutAReaderStopsUnlessItWasRequestedBefore() throws Exception {
+        assertEquals("f", rig.get("/late-film", "Range", "bytes=0-0").body());
+        awaitInUse(InUse.NOTHING::equals);
+
+        assertEquals("f", rig.get("/late-film", "Range", "bytes=0-0").body());
+        finish.countDown();
+        Await.until(() -> rig.edge().storage().objects() == 1, () -> "not stored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void fillsThatAreNotReadLeaveHalfOfTheSlab(int addresses) throws Exception {
+        List<String> responses = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            responses.add(readHead(get(i % addresses, "/late-film?" + i)));
+        }
+        assertEquals(2, responses.stream().filter(head -> head.contains("stored")).count());
+        assertEquals(4, responses.stream().filter(head -> head.contains("no-room")).count());
+        rig.get("/page");
+        assertTrue(EdgeRig.status(rig.get("/page")).contains("hit"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void hitsThatAreNotReadGiveWayToAPage(int addresses) throws Exception {
+        for (int i = 0; i < 4; i++) {
+            assertEquals(FILM_BYTES, rig.get("/film?" + i).body().length());
+        }
+        for (int i = 0; i < 4; i++) {
+            assertTrue(readHead(get(i % addresses, "/film?" + i)).contains("hit"));
+        }
+        awaitInUse(inUse -> inUse.pinnedBytes() == 4L * FILM_BYTES);
+
+        rig.get("/page");
+        awaitInUse(inUse -> inUse.objects() == 3);
+        assertTrue(EdgeRig.status(rig.get("/page")).contains("hit"));
+    }
+
+    @Test
+    void aQueuedByteDoesNotPinItsObject() throws Exception {
+        rig.get("/film");
+        try (Http2Frames client = Http2Frames.connect(rig.edge().address())) {
+            byte[] noWindow = {0, 4, 0, 0, 0, 0};
+            client.send(Http2Frames.SETTINGS, 0, 0, noWindow);
+            client.headers(
+                    1,
+                    true,
+                    ":method",
+                    "GET",
+                    ":scheme",
+                    "http",
+                    ":authority",
+                    "127.0.0.1:" + rig.port(),
+                    ":path",
+                    "/film",
+                    "range",
+                    "bytes=0-0");
+            client.await(Http2Frames.HEADERS);
+            awaitInUse(InUse.NOTHING::equals);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "HEAD", "DELETE", "OPTIONS", "POST", "PUT"})
+    void aBodyThatTheOriginIgnoresIsNoPartOfTheNextRequest(String method) throws Exception {
+        String smuggled = "GET /mine.js HTTP/1.1\r\nX-Rest: ";
+        String rest = "Content-Length: " + smuggled.length() + "\r\n\r\n" + smuggled;
+        readHead(send(connect(0), method + " /logo.png", rest));
+        Await.until(() -> rig.edge().originCounters().holding() == 0, () -> "still running");
+
+        assertEquals("content of /app.js", rig.get("/app.js").body());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NTLM", "Negotiate", "negotiate"})
+    void aConnectionThatWasSignedInBelongsToOneClientConnection(String scheme) throws Exception {
+        Socket alice = connect(0);
+        String field = "Authorization: " + scheme;
+        assertFalse(isSignedIn(alice, field + " hello\r\n"));
+        assertFalse(isSignedIn(connect(1), ""));
+        assertTrue(isSignedIn(alice, field + " proof\r\n"));
+
+        assertFalse(isSignedIn(connect(0), ""));
+        assertFalse(isSignedIn(connect(1), field + " hello\r\n"));
+        assertTrue(isSignedIn(alice, ""));
+        assertFalse(isSignedIn(connect(1), ""));
+    }
+
+    private boolean isSignedIn(Socket socket, String fields) throws IOException {
+        return readHead(send(socket, "GET /inbox", fields + "\r\n")).startsWith("HTTP/1.1 200");
+    }
+}

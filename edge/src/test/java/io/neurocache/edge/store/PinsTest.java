@@ -1,0 +1,68 @@
+package io.neurocache.edge.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PinsTest {
+    private static final long MIB = 1 << 20;
+
+    private final Pins pins = new Pins(80 * MIB, 20 * MIB);
+    private final List<String> revoked = new ArrayList<>();
+
+    private Pins.Pin pin(String client, long handle, long bytes) {
+        return pins.pin(handle, bytes, client, () -> revoked.add(client));
+    }
+
+    private boolean makeRoom(String client, long bytes) {
+        return pins.makeRoom(client, bytes, bytes);
+    }
+
+    @Test
+    void anObjectCountsOnceUntilItsLastPinIsClosed() {
+        Pins.Pin first = pin("a", 1, 20 * MIB);
+        Pins.Pin second = pin("b", 1, 20 * MIB);
+        assertEquals(20 * MIB, pins.pinnedBytes());
+        first.close();
+        assertEquals(20 * MIB, pins.pinnedBytes());
+        second.close();
+        assertEquals(0, pins.pinnedBytes());
+    }
+
+    @Test
+    void oneClientMayPinEverythingUntilAnotherNeedsRoom() {
+        for (int handle = 1; handle <= 4; handle++) {
+            pin("a", handle, 20 * MIB);
+        }
+        assertFalse(makeRoom("a", 1000));
+        assertEquals(List.of(), revoked);
+
+        assertTrue(makeRoom("b", 1000));
+        assertEquals(List.of("a"), revoked);
+        assertTrue(makeRoom("b", 10 * MIB));
+        assertEquals(20 * MIB, pins.pinnedBytes());
+    }
+
+    @Test
+    void aLargeObjectEndsNoSingleDownload() {
+        pin("a", 1, 20 * MIB);
+        pin("b", 2, 20 * MIB);
+
+        assertFalse(makeRoom("c", 2 * MIB));
+        assertTrue(makeRoom("c", MIB));
+        assertEquals(List.of(), revoked);
+    }
+
+    @Test
+    void aThousandClientsCannotKeepAPageOut() {
+        for (int client = 0; client < 1000; client++) {
+            pin("client " + client, client, 80 * MIB / 1000);
+        }
+        assertTrue(makeRoom("visitor", 10_000));
+        assertTrue(pins.pinnedBytes() < 70 * MIB);
+    }
+}
