@@ -2,8 +2,8 @@
 # 80 and 443 take two lines (docs/guides/sites.md):
 #   sites:
 #     example.com: http://127.0.0.1:3000
-# The routes below are for everything else. The first matching pattern wins. A pattern is a glob on the key: *
-# matches within a path segment, ** across segments.
+# The routes below are for everything else. All that match apply; for each key, the first that has it counts.
+# A pattern is a glob on the key: * matches within a path segment, ** across segments.
 origins:
   # Both addresses are tried in turn. One whose health check fails is skipped until it recovers.
   - pattern: "img/**"

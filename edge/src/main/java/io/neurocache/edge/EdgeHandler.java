@@ -8,7 +8,7 @@ import io.neurocache.edge.cache.PassThrough;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.Exchange;
@@ -19,6 +19,7 @@ import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.upstream.UpstreamSelector;
@@ -101,17 +102,17 @@ final class EdgeHandler implements ExchangeHandler {
     @Override
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
-        String path = Route.pathOf(request.target());
-        if (!isReserved(path) || isPageForPeer(request)) {
-            handleOpenPage(exchange);
+        UrlPath path = UrlPath.of(request.target());
+        if (!isReserved(path.literal()) || isPageForPeer(request)) {
+            handleOpenPage(exchange, path);
         } else if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
             handleObject(exchange, request.target().substring(CacheRequest.CACHE_PATH.length()));
-        } else if (path.equals("purge")) {
+        } else if (path.literal().equals("purge")) {
             if (isAllowed(exchange, Scope.PURGE)) {
                 objectApi.purge(exchange);
             }
         } else if (routes.get().names(request.authority())) {
-            handleOpenPage(exchange);
+            handleOpenPage(exchange, path);
         } else {
             operate(exchange);
         }
@@ -126,7 +127,7 @@ final class EdgeHandler implements ExchangeHandler {
      * Handles a page on the node's own listener, which asks no client for a certificate. So sites
      * that need one are only served to peers whose visitor has shown it.
      */
-    private void handleOpenPage(Exchange exchange) {
+    private void handleOpenPage(Exchange exchange, UrlPath path) {
         String authority = exchange.request().authority();
         Site site = routes.get().sites().find(authority);
         if (site != null
@@ -134,7 +135,7 @@ final class EdgeHandler implements ExchangeHandler {
                 && !exchange.visitor().isCertifiedFor(authority)) {
             responses.text(exchange, 421, "This host is only served by its own listeners.");
         } else {
-            handlePage(exchange);
+            handlePage(exchange, path);
         }
     }
 
@@ -225,9 +226,8 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     /** Handles a request for a page of a site, whatever its path. */
-    void handlePage(Exchange exchange) {
+    void handlePage(Exchange exchange, UrlPath path) {
         RequestHead request = exchange.request();
-        String path = Route.pathOf(request.target());
         PeerRequestInfo peer = PeerRequestInfo.of(request.fields());
         Routes active = routes.get();
         String scheme = exchange.visitor().scheme();
@@ -251,7 +251,7 @@ final class EdgeHandler implements ExchangeHandler {
             return;
         }
         Route route = cacheRequest.route();
-        if (route == null && path.isEmpty()) {
+        if (route == null && path.literal().isEmpty()) {
             // No site has a home page here, so the node shows its own.
             operate(exchange);
             return;
@@ -260,7 +260,7 @@ final class EdgeHandler implements ExchangeHandler {
             responses.text(exchange, 404, "No origin matches this path.");
             return;
         }
-        if (route == null || route.options().equals(RouteOptions.NONE)) {
+        if (route == null || !RouteGate.hasRules(route)) {
             serve(exchange, cacheRequest);
         } else {
             gate.enter(exchange, cacheRequest, scheme, () -> serve(exchange, cacheRequest));
@@ -278,7 +278,7 @@ final class EdgeHandler implements ExchangeHandler {
 
     private void purge(Exchange exchange, @Nullable Route route) {
         RequestHead request = exchange.request();
-        List<AddressRange> permitted = route == null ? List.of() : route.purgeFrom();
+        List<AddressRange> permitted = route == null ? List.of() : route.get(RouteKey.PURGE_FROM);
         InetAddress connection = exchange.remoteAddress().getAddress();
         InetAddress client = exchange.visitor().address();
         if (accessControl.mayPurge(

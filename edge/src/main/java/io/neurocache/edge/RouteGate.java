@@ -7,15 +7,15 @@ import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.AccessRules.RateLimit;
-import io.neurocache.edge.config.FieldChanges;
+import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rules of a route between the choice of the route and the cache, in this order:
@@ -44,6 +44,14 @@ final class RouteGate implements AutoCloseable {
         this.responses = responses;
     }
 
+    /** Returns whether a route has any of these rules. */
+    static boolean hasRules(Route route) {
+        return route.access().isRestricted()
+                || !route.access().rateLimits().isEmpty()
+                || route.redirect() != null
+                || !route.responseFields().names().isEmpty();
+    }
+
     /**
      * Applies the rules to a request for a page or an object.
      *
@@ -52,33 +60,32 @@ final class RouteGate implements AutoCloseable {
      */
     void enter(Exchange exchange, CacheRequest cacheRequest, String scheme, Runnable next) {
         Route route = cacheRequest.route();
-        RouteOptions options = route == null ? RouteOptions.NONE : route.options();
-        if (!options.responseFields().equals(FieldChanges.NONE) && cacheRequest.peer() == null) {
-            exchange.changeResponse(options.responseFields());
+        if (route == null) {
+            next.run();
+            return;
         }
-        RouteOptions.Redirect redirect = options.redirect();
+        if (!route.responseFields().names().isEmpty() && cacheRequest.peer() == null) {
+            exchange.changeResponse(route.responseFields());
+        }
+        Redirect redirect = route.redirect();
         admit(
                 exchange,
                 cacheRequest,
+                route.access(),
                 redirect == null
                         ? next
                         : () -> redirect(exchange, cacheRequest.target(), redirect, scheme));
     }
 
     /** Checks whether the client may use the route, and continues if it may. */
-    private void admit(Exchange exchange, CacheRequest cacheRequest, Runnable next) {
-        Route route = cacheRequest.route();
-        AccessRules access = route == null ? AccessRules.NONE : route.options().access();
-        if (access.equals(AccessRules.NONE)) {
-            next.run();
-            return;
-        }
+    private void admit(
+            Exchange exchange, CacheRequest cacheRequest, AccessRules access, Runnable next) {
         InetAddress client = exchange.visitor().address();
         if (!access.permits(client)) {
             responses.text(exchange, 403, "This address may not use the page.");
             return;
         }
-        long wait = cacheRequest.isFromEqualPeer() ? 0 : waitNanos(access.rateLimit(), client);
+        long wait = cacheRequest.isFromEqualPeer() ? 0 : waitNanos(access.rateLimits(), client);
         if (wait > 0) {
             long seconds = Duration.ofNanos(wait).plusMillis(999).toSeconds();
             responses.text(
@@ -86,20 +93,28 @@ final class RouteGate implements AutoCloseable {
                     429,
                     "Too many requests from this address.",
                     Fields.of("Retry-After", Long.toString(seconds)));
-        } else if (access.users().isEmpty()) {
-            next.run();
         } else {
-            checkPassword(exchange, access, client, next);
+            checkPassword(exchange, access.users(), client, next);
         }
     }
 
+    /** Continues if the password is right for each rule that needs one. */
     private void checkPassword(
-            Exchange exchange, AccessRules access, InetAddress client, Runnable next) {
-        Login login = new Login(exchange, next);
+            Exchange exchange, List<Map<String, String>> users, InetAddress client, Runnable next) {
+        if (users.isEmpty()) {
+            next.run();
+            return;
+        }
+        Login login =
+                new Login(
+                        exchange,
+                        () ->
+                                checkPassword(
+                                        exchange, users.subList(1, users.size()), client, next));
         exchange.setListener(login);
         login.drop =
                 passwordCheck.check(
-                        access.users(),
+                        users.getFirst(),
                         exchange.request().fields().first("Authorization"),
                         Budget.clientOf(client),
                         login::checked);
@@ -150,10 +165,13 @@ final class RouteGate implements AutoCloseable {
         }
     }
 
-    private long waitNanos(@Nullable RateLimit limit, InetAddress client) {
-        return limit == null
-                ? 0
-                : rateLimiter.acquire(limit, client, System.nanoTime() - startNanos);
+    /** Counts a request for each limit, up to the first that rejects it. */
+    private long waitNanos(List<RateLimit> limits, InetAddress client) {
+        long wait = 0;
+        for (int index = 0; index < limits.size() && wait == 0; index++) {
+            wait = rateLimiter.acquire(limits.get(index), client, System.nanoTime() - startNanos);
+        }
+        return wait;
     }
 
     private void askForPassword(Exchange exchange) {
@@ -168,8 +186,7 @@ final class RouteGate implements AutoCloseable {
      * Sends a client elsewhere. The URL is always complete: browsers would take a path that begins
      * with two slashes for another host.
      */
-    private void redirect(
-            Exchange exchange, String target, RouteOptions.Redirect redirect, String scheme) {
+    private void redirect(Exchange exchange, String target, Redirect redirect, String scheme) {
         String to = redirect.change().apply(target);
         String location =
                 to.startsWith("/") ? scheme + "://" + exchange.request().authority() + to : to;

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.tls.ChallengeSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -90,7 +91,7 @@ final class SiteHandler implements ExchangeHandler {
             String text = "This host needs a client certificate and a connection of its own.\n";
             respond(exchange, 421, Fields.EMPTY, text);
         } else {
-            pages.handlePage(exchange);
+            pages.handlePage(exchange, UrlPath.of(exchange.request().target()));
         }
     }
 

@@ -12,8 +12,8 @@ import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
@@ -168,7 +168,7 @@ class FillLivesTest {
             core.replaceRoutes(
                     new Routes(
                             List.of(
-                                    Route.of(
+                                    Rule.of(
                                             Glob.of("**"),
                                             List.of(new OriginAddress(false, "origin", 80))))));
             if (random.nextBoolean()) {

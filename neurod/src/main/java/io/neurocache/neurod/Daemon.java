@@ -393,7 +393,7 @@ public final class Daemon {
     private static ActiveConfig replace(Service service, ActiveConfig next, PortSecurity raft)
             throws IOException {
         service.reload(next.origins(), next.certificates(), raft);
-        String file = next.origins().lines().file();
+        String file = next.origins().file();
         LOG.info(
                 "active configuration: {} routes{}, certificate valid until {}",
                 next.origins().routes().all().size(),

@@ -75,7 +75,7 @@ public final class RateLimiter {
 
     private long hash(InetAddress client, int id) {
         byte[] address = client.getAddress();
-        long hash = seed ^ id;
+        long hash = seed ^ ((long) id << Integer.SIZE);
         for (int index = 0; index < Math.min(address.length, IPV6_NETWORK_BYTES); index++) {
             hash = (hash ^ (address[index] & 0xff)) * 0x9e3779b97f4a7c15L;
             hash ^= hash >>> 32;

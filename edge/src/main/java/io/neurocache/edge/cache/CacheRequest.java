@@ -2,11 +2,11 @@ package io.neurocache.edge.cache;
 
 import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +39,14 @@ public record CacheRequest(
      * Creates the request for a page of a site behind the edge.
      *
      * @param scheme that the client used
-     * @param path of the request, as returned by {@link Route#pathOf}
+     * @param path of the request
      * @param peer the edge that sent the request, or null
      */
     public static CacheRequest ofPage(
             Routes routes,
             RequestHead request,
             String scheme,
-            String path,
+            UrlPath path,
             long fillsAtArrival,
             @Nullable PeerRequestInfo peer) {
         String authority = request.authority();
@@ -68,7 +68,7 @@ public record CacheRequest(
      */
     public static CacheRequest ofKey(
             Routes routes, RequestHead request, String key, long fillsAtArrival) {
-        Route route = routes.match("", Route.pathOf(key), request);
+        Route route = routes.match("", UrlPath.of(key), request);
         return new CacheRequest(
                 changed(request, route),
                 route == null ? key : route.variantOf(key),
@@ -79,11 +79,11 @@ public record CacheRequest(
     }
 
     private static RequestHead changed(RequestHead request, @Nullable Route route) {
-        if (route == null || route.options().equals(RouteOptions.NONE)) {
+        if (route == null) {
             return request;
         }
-        Fields kept = route.options().requestFields().without(request.fields());
-        if (!route.options().access().users().isEmpty()) {
+        Fields kept = route.requestFields().without(request.fields());
+        if (!route.access().users().isEmpty()) {
             // The password is for this edge. All users get the same pages.
             kept = PASSWORD.without(kept);
         }
@@ -95,9 +95,9 @@ public record CacheRequest(
         return peer != null && peer.originsId() == originsId() && head.isRead();
     }
 
-    /** Returns the ID of the route's origins ({@link Route#originsId}); 0 without a route. */
+    /** Returns the ID of the route's origins ({@link Route#identity}); 0 without a route. */
     long originsId() {
-        return route == null ? 0 : route.originsId();
+        return route == null ? 0 : route.identity();
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.edge.client.OriginFailure;
-import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ResponseOutcome;
@@ -231,7 +230,7 @@ public final class ObserverNotifier {
             case METHOD, REQUEST_BODY, PARTIAL, ONE_REQUEST, REQUEST_NO_STORE -> false;
             case CACHE_OFF -> {
                 Route route = cacheRequest.route();
-                yield route == null || route.options().conditions().equals(Conditions.NONE);
+                yield route == null || !route.isConditional();
             }
             default -> true;
         };

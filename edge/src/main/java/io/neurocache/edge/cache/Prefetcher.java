@@ -10,6 +10,7 @@ import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
@@ -140,8 +141,7 @@ public final class Prefetcher {
         Route route = cacheRequest.route();
         return route == null
                 ? upstreams.hasPeers()
-                : route.options().redirect() == null
-                        && !upstreams.isFailing(RouteRules.group(cacheRequest));
+                : route.mayPrefetch() && !upstreams.isFailing(RouteRules.group(cacheRequest));
     }
 
     private void fetch(String name, CacheRequest cacheRequest, EventLoop loop) {
@@ -172,7 +172,7 @@ public final class Prefetcher {
     private static CacheRequest cacheRequest(String name, RequestHead request, Routes routes) {
         return CacheKey.isPage(name)
                 ? CacheRequest.ofPage(
-                        routes, request, request.scheme(), Route.pathOf(request.target()), 0, null)
+                        routes, request, request.scheme(), UrlPath.of(request.target()), 0, null)
                 : CacheRequest.ofKey(routes, request, name, 0);
     }
 

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.rules.CacheControl;
@@ -22,9 +23,9 @@ final class RouteRules {
         Route route = route(cacheRequest);
         return new OriginGroup(
                 route.origins(),
-                route.connectTimeout(),
-                route.responseTimeout(),
-                route.healthPath(),
+                route.get(RouteKey.CONNECT_TIMEOUT),
+                route.get(RouteKey.RESPONSE_TIMEOUT),
+                route.get(RouteKey.HEALTH),
                 route.originRules());
     }
 
@@ -35,8 +36,10 @@ final class RouteRules {
     private static Duration fillTimeout(CacheRequest cacheRequest) {
         Route route = cacheRequest.route();
         return route == null
-                ? Route.DEFAULT_RESPONSE_TIMEOUT
-                : route.connectTimeout().plus(route.responseTimeout()).multipliedBy(2);
+                ? RouteKey.RESPONSE_TIMEOUT.defaultValue()
+                : route.get(RouteKey.CONNECT_TIMEOUT)
+                        .plus(route.get(RouteKey.RESPONSE_TIMEOUT))
+                        .multipliedBy(2);
     }
 
     /** Returns what an upstream may learn of a request. */
@@ -76,8 +79,8 @@ final class RouteRules {
     static ReusePolicy reuse(CacheRequest cacheRequest, CacheControl.Request directives) {
         Route route = cacheRequest.route();
         return new ReusePolicy(
-                route == null ? 0 : route.staleIfError().toSeconds(),
-                route == null ? 0 : route.staleIfUnreachable().toSeconds(),
+                route == null ? 0 : route.get(RouteKey.STALE_IF_ERROR).toSeconds(),
+                route == null ? 0 : route.get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
                 directives.onlyIfCached()
                         ? ReusePolicy.ClientDirectives.HONOR
                         : ReusePolicy.ClientDirectives.IGNORE);
@@ -104,11 +107,11 @@ final class RouteRules {
         if (route == null) {
             return HitDecision.LeaseRule.FAIL;
         }
-        return switch (route.whenPartitioned()) {
+        return switch (route.get(RouteKey.WHEN_PARTITIONED)) {
             case REVALIDATE -> HitDecision.LeaseRule.VALIDATE_FIRST;
             case FAIL -> HitDecision.LeaseRule.FAIL;
             case SERVE_STALE ->
-                    cluster.lostForNanos() < route.staleWhenPartitioned().toNanos()
+                    cluster.lostForNanos() < route.get(RouteKey.STALE_WHEN_PARTITIONED).toNanos()
                             ? HitDecision.LeaseRule.SERVE
                             : HitDecision.LeaseRule.VALIDATE_FIRST;
         };

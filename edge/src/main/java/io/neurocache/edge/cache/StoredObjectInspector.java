@@ -63,11 +63,7 @@ public final class StoredObjectInspector implements CacheInspector {
     @Override
     public boolean mayPrefetch(String name) {
         Route route = Prefetcher.route(name, routes.get());
-        return !CacheKey.isConditional(name)
-                && (route == null
-                        || (route.mayPrefetch()
-                                && route.isCached()
-                                && route.options().redirect() == null));
+        return !CacheKey.isConditional(name) && (route == null || route.mayPrefetch());
     }
 
     @Override

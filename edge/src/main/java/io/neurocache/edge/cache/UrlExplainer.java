@@ -3,7 +3,6 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.HostMap;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.explain.KeyHistory;
@@ -15,6 +14,7 @@ import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.store.ResponseStore;
@@ -87,7 +87,7 @@ public final class UrlExplainer {
         String scheme = schemeLength == 0 ? "https" : full.substring(0, schemeLength - 1);
         RequestHead request =
                 get(scheme.toLowerCase(Locale.ROOT), authority, CacheKey.target(name));
-        String path = Route.pathOf(request.target());
+        UrlPath path = UrlPath.of(request.target());
         return report(
                 CacheRequest.ofPage(active, request, request.scheme(), path, 0, null),
                 active.sites().find(authority));

@@ -1,47 +1,44 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 
 /**
- * Who may use a route.
+ * Who may use a route: the restrictions of all its rules.
  *
  * <p>Immutable; safe from any thread.
  *
- * @param allow the only addresses that may; empty for all
- * @param deny addresses that may not, even if they are allowed
- * @param users the passwords by user name, hashed with SHA-crypt; empty if none is required
- * @param rateLimit null for none
+ * @param allow lists of addresses; a client must be on each of them
+ * @param deny lists of addresses that may not, even if they are allowed
+ * @param users passwords by user name, hashed with SHA-crypt; a client must be in each map
+ * @param rateLimits each of them counts the request
  */
 public record AccessRules(
-        List<AddressRange> allow,
-        List<AddressRange> deny,
-        Map<String, String> users,
-        @Nullable RateLimit rateLimit) {
-    /** The maximum number of addresses and ranges in each list. */
-    public static final int MAX_ADDRESSES = 1000;
+        List<List<AddressRange>> allow,
+        List<List<AddressRange>> deny,
+        List<Map<String, String>> users,
+        List<RateLimit> rateLimits) {
+    /** SHA-crypt with at most a million rounds, which take less than a second. */
+    private static final Pattern PASSWORD_HASH =
+            Pattern.compile(
+                    "\\$(5\\$(rounds=\\d{4,6}\\$)?[./\\w]{1,16}\\$[./\\w]{43}"
+                            + "|6\\$(rounds=\\d{4,6}\\$)?[./\\w]{1,16}\\$[./\\w]{86})");
 
-    /** The maximum number of users. */
-    public static final int MAX_USERS = 1000;
-
-    /** Everyone may. */
-    public static final AccessRules NONE = new AccessRules(List.of(), List.of(), Map.of(), null);
-
-    public AccessRules {
-        allow = List.copyOf(allow);
-        deny = List.copyOf(deny);
-        users = Map.copyOf(users);
-        if (Math.max(allow.size(), deny.size()) > MAX_ADDRESSES || users.size() > MAX_USERS) {
+    /**
+     * Checks the hash of a password.
+     *
+     * @throws IllegalArgumentException when it is not one
+     */
+    static String passwordHash(String text) {
+        if (!PASSWORD_HASH.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "there may be at most "
-                            + MAX_ADDRESSES
-                            + " addresses and "
-                            + MAX_USERS
-                            + " users");
+                    "must be a hash from \"openssl passwd -6\", not a password");
         }
+        return text;
     }
 
     /**
@@ -49,7 +46,7 @@ public record AccessRules(
      *
      * @param requests from 1 to {@link #MAX_REQUESTS}, in one burst or spread over the period
      * @param period from 1 s to {@link #MAX_PERIOD}
-     * @param id tells the limits of different routes apart
+     * @param id tells the limits of different rules apart
      */
     public record RateLimit(int requests, Duration period, int id) {
         /** The maximum number of requests per period. */
@@ -67,6 +64,25 @@ public record AccessRules(
                         "must be 1 to " + MAX_REQUESTS + " requests in 1s to 1d");
             }
         }
+
+        /** Parses a limit such as {@code 100/1m} or {@code 10/s}. Its ID is 0. */
+        static RateLimit parse(String text) {
+            int slash = text.indexOf('/');
+            long requests = Tokens.digits(text.substring(0, Math.max(slash, 0)), Integer.MAX_VALUE);
+            if (requests == Tokens.NOT_A_NUMBER) {
+                throw new IllegalArgumentException("must be REQUESTS/TIME, such as 100/1m or 10/s");
+            }
+            String period = text.substring(slash + 1);
+            return new RateLimit(
+                    (int) requests,
+                    Units.parseDuration(period.matches("[a-z]+") ? "1" + period : period),
+                    0);
+        }
+
+        @Override
+        public String toString() {
+            return requests + "/" + Units.formatDuration(period);
+        }
     }
 
     /** Returns whether only some clients may use the route. */
@@ -76,7 +92,17 @@ public record AccessRules(
 
     /** Returns whether the lists permit an address. */
     public boolean permits(InetAddress address) {
-        return (allow.isEmpty() || contain(allow, address)) && !contain(deny, address);
+        for (int index = 0; index < allow.size(); index++) {
+            if (!contain(allow.get(index), address)) {
+                return false;
+            }
+        }
+        for (int index = 0; index < deny.size(); index++) {
+            if (contain(deny.get(index), address)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean contain(List<AddressRange> ranges, InetAddress address) {

@@ -61,4 +61,9 @@ public record AddressRange(InetAddress first, int bits) {
         }
         return true;
     }
+
+    @Override
+    public String toString() {
+        return first.getHostAddress() + "/" + bits;
+    }
 }

@@ -4,124 +4,175 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What a route requires of a request besides its host and path. All conditions must hold.
+ * What a rule requires of a request besides its path. All conditions must hold.
  *
  * <p>Immutable; safe from any thread.
  */
 public final class Conditions {
     /** No conditions. */
-    public static final Conditions NONE = new Conditions(List.of(), null, null, null);
+    public static final Conditions NONE = new Conditions("", List.of());
 
-    private final List<String> methods;
-    private final @Nullable Header header;
-    private final @Nullable NamedPattern cookie;
-    private final @Nullable NamedPattern query;
-    private final String text;
+    private final String host;
+    private final List<Condition> list;
 
-    /**
-     * Creates conditions.
-     *
-     * @param methods any of them; empty for all. GET includes HEAD
-     * @param header null for any
-     * @param cookie null for any
-     * @param query a parameter; null for any
-     */
-    public Conditions(
-            List<String> methods,
-            @Nullable Header header,
-            @Nullable NamedPattern cookie,
-            @Nullable NamedPattern query) {
-        this.methods = List.copyOf(methods);
-        this.header = header;
-        this.cookie = cookie;
-        this.query = query;
-        this.text =
-                (methods.isEmpty() ? "" : ", method " + String.join(" ", methods))
-                        + (header == null ? "" : ", header " + header)
-                        + (cookie == null ? "" : ", cookie " + cookie)
-                        + (query == null ? "" : ", query " + query);
+    /** A condition on the request. Its {@code toString} has no secrets. */
+    interface Condition {
+        Match match(RequestHead request);
+    }
+
+    private Conditions(String host, List<Condition> list) {
+        this.host = host;
+        this.list = list;
     }
 
     /**
-     * A header field of the request.
+     * Requires a host.
      *
-     * @param name in any case
-     * @param value a pattern for one of its lines; null for any
+     * @param host without a port, in any case
      */
-    public record Header(String name, @Nullable Glob value) {
-        /**
-         * Parses {@code Name} or {@code Name=pattern}.
-         *
-         * @throws IllegalArgumentException when it is malformed
-         */
-        public static Header parse(String text) {
-            int equals = text.indexOf('=');
-            String name = equals < 0 ? text : text.substring(0, equals);
-            if (!Tokens.isToken(name)) {
-                throw new IllegalArgumentException(
-                        "must be a field name, or NAME=PATTERN for its value");
+    public static Conditions ofHost(String host) {
+        return new Conditions(HostMap.normalized(host), List.of());
+    }
+
+    /** Requires any of some methods. GET includes HEAD. */
+    public static Conditions ofMethods(List<String> methods) {
+        return methods.isEmpty()
+                ? NONE
+                : new Conditions("", List.of(new Methods(List.copyOf(methods))));
+    }
+
+    /**
+     * Requires a header field, a cookie or a parameter of the query.
+     *
+     * @param pattern {@code NAME} or {@code NAME=VALUE}
+     * @throws IllegalArgumentException when it is malformed
+     */
+    public static Conditions of(NamedPattern.Place place, String pattern) {
+        return new Conditions("", List.of(NamedPattern.parse(place, pattern)));
+    }
+
+    /**
+     * Checks the name of a method.
+     *
+     * @throws IllegalArgumentException when it is not one
+     */
+    public static String method(String text) {
+        if (!Tokens.isToken(text) || !text.equals(text.toUpperCase(Locale.ROOT))) {
+            throw new IllegalArgumentException("must be a method in capital letters, such as POST");
+        }
+        return text;
+    }
+
+    /** Returns these conditions and others. At most one of the two may require a host. */
+    public Conditions and(Conditions more) {
+        return new Conditions(
+                host.isEmpty() ? more.host : host,
+                Stream.concat(list.stream(), more.list.stream()).distinct().toList());
+    }
+
+    /** Returns the only host that meets them; empty for any. */
+    public String host() {
+        return host;
+    }
+
+    /** Returns whether there are none. */
+    public boolean isEmpty() {
+        return host.isEmpty() && list.isEmpty();
+    }
+
+    /** Returns whether there are any besides the host. */
+    boolean dependOnRequest() {
+        return !list.isEmpty();
+    }
+
+    /** Returns whether a value of the Host header meets them, with or without a port. */
+    boolean allowHost(String authority) {
+        return host.isEmpty()
+                || host.equals(authority)
+                || host.equals(HostMap.normalized(authority));
+    }
+
+    /**
+     * Returns how surely a request meets all conditions.
+     *
+     * @param authority its host; empty for an object under /cache/, which belongs to none. The
+     *     restrictions for the host that the client named apply all the same
+     */
+    Match match(String authority, RequestHead request) {
+        Match match =
+                allowHost(authority)
+                        ? Match.CERTAIN
+                        : authority.isEmpty() && allowHost(request.authority())
+                                ? Match.POSSIBLE
+                                : Match.NONE;
+        for (int index = 0; index < list.size() && match != Match.NONE; index++) {
+            match = match.and(list.get(index).match(request));
+        }
+        return match;
+    }
+
+    /** Returns whether every request that meets other conditions surely meets these. */
+    boolean covers(Conditions other) {
+        return (host.isEmpty() || host.equals(other.host)) && other.list.containsAll(list);
+    }
+
+    /** Returns a text that tells conditions apart, and so may have secrets. */
+    String withValues() {
+        return this
+                + list.stream()
+                        .map(each -> each instanceof NamedPattern named ? " " + named.value() : "")
+                        .collect(Collectors.joining());
+    }
+
+    /** Returns the conditions without secrets, such as {@code host example.com, cookie beta}. */
+    @Override
+    public String toString() {
+        return Stream.concat(
+                        Stream.of("host " + host).filter(_ -> !host.isEmpty()),
+                        list.stream().map(Object::toString))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Many frameworks ignore the case of a method, or let a header field replace it. */
+    private record Methods(List<String> names) implements Condition {
+        private static final Glob OVERRIDES =
+                Glob.ofName("X-{HTTP-Method-Override,HTTP-Method,Method-Override}");
+
+        private static final NamedPattern PARAMETER =
+                NamedPattern.parse(NamedPattern.Place.QUERY, "_method");
+
+        @Override
+        public Match match(RequestHead request) {
+            String method = request.method();
+            boolean mayBeAny = isOverridden(request);
+            if (has(method)) {
+                return mayBeAny ? Match.LITERAL : Match.CERTAIN;
             }
-            return new Header(name, equals < 0 ? null : Glob.ofText(text.substring(equals + 1)));
+            return mayBeAny || has(method.toUpperCase(Locale.ROOT)) ? Match.POSSIBLE : Match.NONE;
         }
 
-        private boolean matches(Fields fields) {
+        private boolean has(String method) {
+            return names.contains(method) || (method.equals("HEAD") && names.contains("GET"));
+        }
+
+        private static boolean isOverridden(RequestHead request) {
+            Fields fields = request.fields();
             for (int index = 0; index < fields.count(); index++) {
-                if (fields.name(index).equalsIgnoreCase(name)
-                        && (value == null || value.matches(fields.value(index)))) {
+                if (OVERRIDES.matchesLoosely(fields.name(index))) {
                     return true;
                 }
             }
-            return false;
+            return PARAMETER.match(request) != Match.NONE;
         }
 
         @Override
         public String toString() {
-            return value == null ? name : name + "=" + value.pattern();
+            return "method " + String.join(" ", names);
         }
-    }
-
-    /** Returns whether a request meets all conditions. */
-    boolean hold(RequestHead request) {
-        return (methods.isEmpty() || hasMethod(request.method()))
-                && (query == null || hasParameter(query, request.target()))
-                && (header == null || header.matches(request.fields()))
-                && (cookie == null || hasCookie(cookie, request.fields()));
-    }
-
-    private boolean hasMethod(String method) {
-        return methods.contains(method) || (method.equals("HEAD") && methods.contains("GET"));
-    }
-
-    private static boolean hasParameter(NamedPattern pattern, String target) {
-        int mark = target.indexOf('?');
-        return mark >= 0 && pattern.isIn(target, mark + 1, '&');
-    }
-
-    private static boolean hasCookie(NamedPattern pattern, Fields fields) {
-        for (String line : fields.all("Cookie")) {
-            if (pattern.isIn(line, 0, ';')) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns each condition with a comma before it, such as {@code , cookie beta}. */
-    @Override
-    public String toString() {
-        return text;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Conditions conditions && conditions.text.equals(text);
-    }
-
-    @Override
-    public int hashCode() {
-        return text.hashCode();
     }
 }

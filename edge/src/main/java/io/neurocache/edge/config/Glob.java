@@ -1,11 +1,14 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.config.GlobAutomaton.Spelling;
 import io.neurocache.edge.http.UrlPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A compiled glob pattern that matches keys, used to select a route.
@@ -24,7 +27,8 @@ import java.util.regex.Pattern;
  *
  * <p>Keys have no leading slash. A pattern that starts with <code>*.</code> and has no {@code /},
  * such as {@code *.js}, matches the last segment at any depth. A leading {@code /} anchors it at
- * the top, as in a {@code .gitignore}. Matching is case-sensitive.
+ * the top, as in a {@code .gitignore}. Matching is case-sensitive, except in the methods that say
+ * otherwise.
  *
  * <p>The pattern is compiled to one automaton whose states are bits (the shift-and algorithm), so a
  * match reads each character of the key once. The cost is the length of the key times the number of
@@ -42,11 +46,16 @@ public final class Glob {
     private final String pattern;
     private final boolean everything;
     private final GlobAutomaton automaton;
+    private final Supplier<GlobAutomaton> newLoose;
 
-    private Glob(String pattern, List<List<GlobElement>> alternatives) {
+    /** Built at its first use. Threads that race build equal ones. */
+    private volatile @Nullable GlobAutomaton loose;
+
+    private Glob(String pattern, List<List<GlobElement>> alternatives, Spelling spelling) {
         this.pattern = pattern;
         this.everything = alternatives.contains(List.of(GlobElement.Star.ANY));
-        this.automaton = new GlobAutomaton(alternatives);
+        this.automaton = new GlobAutomaton(alternatives, Spelling.EXACT);
+        this.newLoose = () -> new GlobAutomaton(alternatives, spelling);
     }
 
     /**
@@ -56,7 +65,7 @@ public final class Glob {
      *     message gives the error and its position, counted from 1
      */
     public static Glob of(String pattern) {
-        return compile(pattern, decoded(pattern), GlobElement::parse);
+        return compile(pattern, decoded(pattern), GlobElement::parse, Spelling.PATH);
     }
 
     /**
@@ -72,7 +81,10 @@ public final class Glob {
     }
 
     private static Glob compile(
-            String pattern, String source, Function<List<GlobToken>, List<GlobElement>> parser) {
+            String pattern,
+            String source,
+            Function<List<GlobToken>, List<GlobElement>> parser,
+            Spelling spelling) {
         if (pattern.isEmpty()) {
             throw new IllegalArgumentException("a pattern must not be empty");
         }
@@ -84,7 +96,7 @@ public final class Glob {
         for (List<GlobToken> tokens : GlobToken.expand(GlobToken.scan(source))) {
             alternatives.add(parser.apply(tokens));
         }
-        return new Glob(pattern, alternatives);
+        return new Glob(pattern, alternatives, spelling);
     }
 
     /**
@@ -94,7 +106,12 @@ public final class Glob {
      * @throws IllegalArgumentException as {@link #of}
      */
     public static Glob ofText(String pattern) {
-        return compile(pattern, pattern, GlobElement::parseText);
+        return compile(pattern, pattern, GlobElement::parseText, Spelling.TEXT);
+    }
+
+    /** Compiles a pattern for the names of fields, cookies and parameters, like {@link #ofText}. */
+    static Glob ofName(String pattern) {
+        return compile(pattern, pattern, GlobElement::parseText, Spelling.NAME);
     }
 
     /** Returns the source text of the pattern. */
@@ -117,18 +134,69 @@ public final class Glob {
         return everything || automaton.matches(text, start, end);
     }
 
+    /** Returns whether a text matches in any case, or in another {@link Spelling}. */
+    boolean matchesLoosely(String text) {
+        return matchesLoosely(text, 0, text.length());
+    }
+
+    /** Returns the same for a part of a text. */
+    boolean matchesLoosely(String text, int start, int end) {
+        GlobAutomaton built = loose;
+        if (built == null) {
+            built = newLoose.get();
+            loose = built;
+        }
+        return built.matches(text, start, end);
+    }
+
+    /** Returns whether some server could take a path for one that matches. */
+    boolean matchesAnyReading(UrlPath path) {
+        if (path.isAmbiguous()) {
+            return true;
+        }
+        List<String> readings = path.readings();
+        for (int index = 0; index < readings.size(); index++) {
+            String reading = readings.get(index);
+            if (matchesLoosely(reading)
+                    || (reading.endsWith("/")
+                            && matchesLoosely(reading, 0, reading.length() - 1))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether every server takes a path for one that matches. A pattern that itself
+     * continues after a PHP script is meant for the readings that do so, too.
+     */
+    boolean matchesEveryReading(UrlPath path) {
+        if (everything || path.isAmbiguous()) {
+            return everything;
+        }
+        List<String> readings =
+                pattern.contains(UrlPath.SCRIPT) ? path.readingsWithPathInfo() : path.readings();
+        for (int index = 0; index < readings.size(); index++) {
+            if (!matches(readings.get(index))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /**
      * Returns whether this pattern surely matches every key that another one matches: it matches
      * everything, is the same, or is like {@code img/**} and the other one begins with that folder.
      */
     public boolean covers(Glob other) {
+        if (everything || pattern.equals(other.pattern)) {
+            return true;
+        }
         String own = withoutSlash(pattern);
         String folder = own.substring(0, Math.max(0, own.length() - 2));
-        return everything
-                || pattern.equals(other.pattern)
-                || (own.endsWith("/**")
-                        && withoutSlash(other.pattern).startsWith(folder)
-                        && !folder.matches(".*[*?\\[{\\\\].*"));
+        return own.endsWith("/**")
+                && withoutSlash(other.pattern).startsWith(folder)
+                && !folder.matches(".*[*?\\[{\\\\].*");
     }
 
     private static String withoutSlash(String pattern) {

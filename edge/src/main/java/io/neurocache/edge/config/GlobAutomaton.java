@@ -30,16 +30,38 @@ final class GlobAutomaton {
     private static final int TABLE_CHARS = 128;
     private static final int SKIP_STATES = 3;
 
+    /** Stands for all characters beyond the tables, if the pattern names none of them. */
+    private static final int OTHER = TABLE_CHARS;
+
+    /** Servers such as PHP and CGI replace these by an underscore in names. */
+    private static final String LIKE_UNDERSCORE = "_-.+[ ";
+
+    /** Which differences between a text and the pattern do not count. */
+    enum Spelling {
+        /** None. */
+        EXACT,
+        /** The case. */
+        TEXT,
+        /** The case, and a missing slash at the end. */
+        PATH,
+        /** The case, and the characters that stand for an underscore. */
+        NAME
+    }
+
+    private final Spelling spelling;
+    private final boolean isAscii;
     private final GlobElement[] elementAt;
     private final int words;
     private final long[] initial;
     private final long[] accepting;
     private final long[] skips;
     private final long[] loops;
-    private final long[][] advance = new long[TABLE_CHARS][];
-    private final long[][] stay = new long[TABLE_CHARS][];
+    private final long[][] advance = new long[OTHER + 1][];
+    private final long[][] stay = new long[OTHER + 1][];
 
-    GlobAutomaton(List<List<GlobElement>> alternatives) {
+    GlobAutomaton(List<List<GlobElement>> alternatives, Spelling spelling) {
+        this.spelling = spelling;
+        this.isAscii = alternatives.stream().flatMap(List::stream).allMatch(GlobAutomaton::isAscii);
         int states = alternatives.stream().mapToInt(GlobAutomaton::states).sum();
         if (states > MAX_STATES) {
             throw new IllegalArgumentException(
@@ -57,9 +79,35 @@ final class GlobAutomaton {
             state = place(alternative, state);
         }
         close(initial);
-        for (int c = 0; c < TABLE_CHARS; c++) {
+        for (int c = 0; c <= OTHER; c++) {
             advance[c] = advanceMask(c);
             stay[c] = stayMask(c);
+        }
+        if (spelling == Spelling.PATH) {
+            acceptBeforeSlash();
+        }
+    }
+
+    private static boolean isAscii(GlobElement element) {
+        return switch (element) {
+            case GlobElement.Literal(int character) -> character < TABLE_CHARS;
+            case GlobElement.CharacterClass(List<GlobElement.Range> ranges, _) ->
+                    ranges.stream().allMatch(range -> range.high() < TABLE_CHARS);
+            case GlobElement.Star _, GlobElement.AnySegments _ -> true;
+        };
+    }
+
+    /** Also accepts in the states from which a slash leads to a match. */
+    private void acceptBeforeSlash() {
+        long[] finals = accepting.clone();
+        for (int state = 0; state < elementAt.length; state++) {
+            long[] live = new long[words];
+            set(live, state);
+            long[] next = new long[words];
+            step(live, '/', next);
+            if (intersect(next, finals)) {
+                set(accepting, state);
+            }
         }
     }
 
@@ -74,9 +122,7 @@ final class GlobAutomaton {
         while (index < end && live != 0) {
             int c = codePoint(text, index, end);
             index += Character.charCount(c);
-            long[] forward = c < TABLE_CHARS ? advance[c] : advanceMask(c);
-            long[] back = c < TABLE_CHARS ? stay[c] : stayMask(c);
-            live = ((live & forward[0]) << 1) | (live & back[0]);
+            live = ((live & forward(c)[0]) << 1) | (live & back(c)[0]);
             long skipped = live & skips[0];
             live |= (skipped << 1) | (skipped << SKIP_STATES);
             live |= (live & loops[0]) << 1;
@@ -88,23 +134,43 @@ final class GlobAutomaton {
         long[] live = initial.clone();
         long[] next = new long[words];
         int index = start;
-        while (index < end) {
+        while (index < end && intersect(live, live)) {
             int c = codePoint(text, index, end);
             index += Character.charCount(c);
-            long[] forward = c < TABLE_CHARS ? advance[c] : advanceMask(c);
-            long[] back = c < TABLE_CHARS ? stay[c] : stayMask(c);
-            Arrays.fill(next, 0);
-            orShifted(next, live, forward, 1);
-            for (int word = 0; word < words; word++) {
-                next[word] |= live[word] & back[word];
-            }
-            close(next);
+            step(live, c, next);
             long[] swapped = live;
             live = next;
             next = swapped;
         }
+        return intersect(live, accepting);
+    }
+
+    private void step(long[] live, int c, long[] next) {
+        Arrays.fill(next, 0);
+        orShifted(next, live, forward(c), 1);
+        long[] back = back(c);
         for (int word = 0; word < words; word++) {
-            if ((live[word] & accepting[word]) != 0) {
+            next[word] |= live[word] & back[word];
+        }
+        close(next);
+    }
+
+    private long[] forward(int c) {
+        if (c < TABLE_CHARS) {
+            return advance[c];
+        }
+        // A few characters, such as the Kelvin sign, are a case of an ASCII letter.
+        int same = spelling == Spelling.EXACT ? c : lower(c);
+        return isAscii ? advance[Math.min(same, OTHER)] : advanceMask(c);
+    }
+
+    private long[] back(int c) {
+        return stay[Math.min(c, OTHER)];
+    }
+
+    private static boolean intersect(long[] some, long[] others) {
+        for (int word = 0; word < some.length; word++) {
+            if ((some[word] & others[word]) != 0) {
                 return true;
             }
         }
@@ -158,11 +224,25 @@ final class GlobAutomaton {
         long[] mask = new long[words];
         for (int state = 0; state < elementAt.length; state++) {
             GlobElement element = elementAt[state];
-            if (!(element instanceof GlobElement.Star) && element.accepts(character)) {
+            if (!(element instanceof GlobElement.Star) && accepts(element, character)) {
                 set(mask, state);
             }
         }
         return mask;
+    }
+
+    private boolean accepts(GlobElement element, int character) {
+        if (spelling == Spelling.NAME && LIKE_UNDERSCORE.indexOf(character) >= 0) {
+            return LIKE_UNDERSCORE.chars().anyMatch(element::accepts);
+        }
+        return element.accepts(character)
+                || (spelling != Spelling.EXACT
+                        && (element.accepts(lower(character))
+                                || element.accepts(Character.toUpperCase(character))));
+    }
+
+    private static int lower(int character) {
+        return Character.toLowerCase(Character.toUpperCase(character));
     }
 
     private long[] stayMask(int character) {

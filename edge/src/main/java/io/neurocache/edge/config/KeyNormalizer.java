@@ -46,6 +46,11 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
             boolean areIgnored = !text.startsWith("!");
             return new Parameters(Glob.ofText(areIgnored ? text : text.substring(1)), areIgnored);
         }
+
+        @Override
+        public String toString() {
+            return areIgnored ? names.toString() : "!" + names;
+        }
     }
 
     /** Returns the host that selects the stored response. */

@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,29 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
     /** Creates the cost of an origin that is never busy. */
     public OriginCost(double perGb, double perMillionRequests) {
         this(perGb, perMillionRequests, null);
+    }
+
+    /** Reads a price per gigabyte, or a mapping with both prices. */
+    static OriginCost read(Mapping from, String key) {
+        Mapping both =
+                from.isMapping(key) ? from.mapping(key, List.of("gb", "million-requests")) : null;
+        return both == null
+                ? new OriginCost(price(from, key), 0)
+                : new OriginCost(price(both, "gb"), price(both, "million-requests"));
+    }
+
+    private static double price(Mapping from, String key) {
+        Double price =
+                from.scalar(
+                        key,
+                        text -> {
+                            if (!text.matches("\\d{1,6}(\\.\\d{1,6})?|\\.\\d{1,6}")) {
+                                throw new IllegalArgumentException(
+                                        "must be a price from 0 to 999999, such as 0.09");
+                            }
+                            return Double.valueOf(text);
+                        });
+        return price == null ? 0 : price;
     }
 
     /** Returns whether the origin charges nothing. */

@@ -59,35 +59,15 @@ public record OriginRules(
     /** Which origin gets a request, among those that are healthy. */
     public enum Balance {
         /** The one with the fewest requests in progress. */
-        LEAST_REQUESTS("least-requests"),
+        LEAST_REQUESTS,
         /** The first one; the others are for failover. */
-        FIRST("first"),
+        FIRST,
         /**
          * The same one for each URL, so that origins with a cache of their own need less memory.
          */
-        URL("url"),
+        URL,
         /** The same one for each client address, for sessions in the memory of one server. */
-        CLIENT("client");
-
-        private final String text;
-
-        Balance(String text) {
-            this.text = text;
-        }
-
-        /**
-         * Parses the name used in origins.yaml.
-         *
-         * @throws IllegalArgumentException when it is unknown; the message lists the accepted names
-         */
-        public static Balance parse(String name) {
-            for (Balance each : values()) {
-                if (each.text.equals(name)) {
-                    return each;
-                }
-            }
-            throw new IllegalArgumentException("must be least-requests, first, url or client");
-        }
+        CLIENT
     }
 
     /** When to use HTTP/2, except for WebSockets, which always use HTTP/1.1. */
@@ -103,11 +83,6 @@ public record OriginRules(
     /** Returns a copy with another balance. */
     public OriginRules with(Balance other) {
         return new OriginRules(other, weights, maxRequests, headTimeout, s3, http2, cost);
-    }
-
-    /** Returns a copy with another head timeout. */
-    public OriginRules withHeadTimeout(Duration timeout) {
-        return new OriginRules(balance, weights, maxRequests, timeout, s3, http2, cost);
     }
 
     /** Returns a copy with another use of HTTP/2. */

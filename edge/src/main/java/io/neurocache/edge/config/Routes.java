@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -8,24 +9,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All routes. Requests for the host of a site use the routes of that site, all others the general
- * ones. In both lists the first match wins.
+ * All rules. Requests for the host of a site use the rules of that site, all others the general
+ * ones.
  *
- * <p>Immutable; safe from any thread. A reload replaces everything.
- *
- * @param sites the sites by host
- * @param list the general routes; at most {@link #MAX_ROUTES} together with those of the sites
- * @param trustedProxies addresses of reverse proxies whose {@code X-Forwarded-*} fields are
- *     believed; at most {@link #MAX_TRUSTED_PROXIES}
+ * <p>Safe from any thread. A reload replaces everything.
  */
-public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> trustedProxies) {
-    /** The maximum number of routes; each request walks a list. */
+public final class Routes {
+    /** The maximum number of rules; each request walks a list. */
     public static final int MAX_ROUTES = 1000;
 
     /** The maximum number of addresses and ranges of trusted proxies. */
@@ -34,87 +28,94 @@ public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> t
     /** No routes: only objects from PUT requests are served. */
     public static final Routes NONE = new Routes(List.of());
 
-    public Routes {
-        list = List.copyOf(list);
-        int ofSites = sites.values().stream().mapToInt(site -> site.routes().size()).sum();
-        if (ofSites + list.size() > MAX_ROUTES) {
-            throw new IllegalArgumentException("there may be at most " + MAX_ROUTES + " routes");
-        }
-        trustedProxies = List.copyOf(trustedProxies);
-        if (trustedProxies.size() > MAX_TRUSTED_PROXIES) {
-            throw new IllegalArgumentException(
-                    "trusted-proxies may have at most " + MAX_TRUSTED_PROXIES + " entries");
-        }
-    }
+    private final HostMap<Site> sites;
+    private final List<AddressRange> trustedProxies;
+    private final HostMap<RuleList> ofSites;
+    private final RuleList general;
+    private final List<Listed> all;
 
-    /** Creates general routes without trusted proxies. */
-    public Routes(List<Route> list) {
+    /**
+     * A rule and the hosts it is for.
+     *
+     * @param hosts separated by commas; empty for any
+     * @param route of requests that only match this rule and those that cover it
+     */
+    public record Listed(String hosts, Rule rule, Route route) {}
+
+    /** Creates general rules without trusted proxies. */
+    public Routes(List<Rule> list) {
         this(list, List.of());
     }
 
-    /** Creates general routes. */
-    public Routes(List<Route> list, List<AddressRange> trustedProxies) {
+    /** Creates general rules. */
+    public Routes(List<Rule> list, List<AddressRange> trustedProxies) {
         this(new HostMap<>(Map.of()), list, trustedProxies);
     }
 
     /**
-     * A route and the hosts it is for.
+     * Creates all rules.
      *
-     * @param hosts separated by commas; empty for any
+     * @param sites the sites by host
+     * @param list the general rules; at most {@link #MAX_ROUTES} together with those of the sites
+     * @param trustedProxies addresses of reverse proxies whose {@code X-Forwarded-*} fields are
+     *     believed
      */
-    public record Listed(String hosts, Route route) {
-        /**
-         * Returns the name of the route in metrics. If it has none, that is its pattern, after the
-         * first host if it is not for any.
-         */
-        public String name() {
-            if (!route.metricLabel().name().isEmpty()) {
-                return route.metricLabel().name();
-            }
-            String pattern = route.pattern().pattern();
-            int end = hosts.indexOf(',');
-            String first = end < 0 ? hosts : hosts.substring(0, end);
-            return first.isEmpty() ? pattern : first + "/" + pattern;
-        }
+    public Routes(HostMap<Site> sites, List<Rule> list, List<AddressRange> trustedProxies) {
+        this(sites, list, trustedProxies, _ -> 0);
     }
 
-    /** Returns all routes: those of the sites, then the general ones. */
-    public List<Listed> all() {
-        List<Listed> all = new ArrayList<>();
-        for (Site site : sites.values()) {
-            listed(site).forEach(all::add);
+    private Routes(
+            HostMap<Site> sites,
+            List<Rule> list,
+            List<AddressRange> trustedProxies,
+            ToIntFunction<String> series) {
+        if (sites.values().stream().mapToInt(site -> site.rules().size()).sum() + list.size()
+                > MAX_ROUTES) {
+            throw new IllegalArgumentException("there may be at most " + MAX_ROUTES + " routes");
         }
-        list.forEach(route -> all.add(new Listed(route.host(), route)));
+        this.sites = sites;
+        this.trustedProxies = List.copyOf(trustedProxies);
+        this.general = new RuleList(List.copyOf(list), "", series);
+        List<Listed> listed = new ArrayList<>();
+        this.ofSites =
+                sites.map(site -> {
+                    RuleList rules = new RuleList(site.rules(), site.hosts().getFirst(), series);
+                    site.rules()
+                            .forEach(rule ->
+                                    listed.add(
+                                            listed(String.join(", ", site.hosts()), rules, rule)));
+                    return rules;
+                });
+        list.forEach(rule -> listed.add(listed(rule.conditions().host(), general, rule)));
+        this.all = List.copyOf(listed);
+    }
+
+    private static Listed listed(String hosts, RuleList rules, Rule rule) {
+        return new Listed(hosts, rule, rules.routeOf(rule));
+    }
+
+    /** Returns the sites by host. */
+    public HostMap<Site> sites() {
+        return sites;
+    }
+
+    /** Returns the general rules. */
+    public List<Rule> list() {
+        return general.rules();
+    }
+
+    /** Returns all rules: those of the sites, then the general ones. */
+    public List<Listed> all() {
         return all;
     }
 
     /**
      * Returns the same routes with the numbers under which their requests are counted.
      *
-     * @param series returns the number for a name
+     * @param series returns the number for a name; called from any thread
      */
     public Routes withSeries(ToIntFunction<String> series) {
-        Function<Listed, Route> numbered =
-                listed -> {
-                    String name = listed.name();
-                    return listed.route().with(new MetricLabel(name, series.applyAsInt(name)));
-                };
-        HostMap<Site> numberedSites =
-                sites.map(site ->
-                        new Site(
-                                site.hosts(),
-                                site.servesHttp(),
-                                site.needsClientCertificate(),
-                                listed(site).map(numbered).toList()));
-        return new Routes(
-                numberedSites,
-                list.stream().map(route -> new Listed(route.host(), route)).map(numbered).toList(),
-                trustedProxies);
-    }
-
-    private static Stream<Listed> listed(Site site) {
-        String hosts = String.join(", ", site.hosts());
-        return site.routes().stream().map(route -> new Listed(hosts, route));
+        return new Routes(sites, list(), trustedProxies, series);
     }
 
     /** Returns whether an address belongs to a trusted proxy. */
@@ -141,36 +142,26 @@ public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> t
      * @param host the value of the Host header, with or without a port
      */
     public boolean names(String host) {
-        for (int index = 0; index < list.size(); index++) {
-            Route route = list.get(index);
-            if (!route.host().isEmpty() && route.matchesHost(host)) {
-                return true;
-            }
-        }
-        return false;
+        return list().stream()
+                .map(Rule::conditions)
+                .anyMatch(each -> !each.host().isEmpty() && each.allowHost(host));
     }
 
     /**
-     * Returns the first route that matches a request, or null. Does not allocate for patterns of up
-     * to 64 states.
+     * Returns the route of a request, or null if no rule gives it an origin or a redirect. Takes
+     * linear time, and does not allocate for ordinary requests and patterns of up to 64 states.
      *
-     * @param host the value of the Host header, with or without a port; empty if there is none
-     * @param path the path or key, as returned by {@link Route#pathOf}
+     * @param host the value of the Host header, with or without a port; empty if there is none, and
+     *     for an object under /cache/
+     * @param path of the page, or the key of the object
      */
-    public @Nullable Route match(String host, CharSequence path, RequestHead request) {
-        List<Route> candidates = of(host);
-        for (int index = 0; index < candidates.size(); index++) {
-            Route route = candidates.get(index);
-            if (route.matches(host, path, request)) {
-                return route;
-            }
-        }
-        return null;
+    public @Nullable Route match(String host, UrlPath path, RequestHead request) {
+        return of(host).match(host, path, request);
     }
 
-    private List<Route> of(String host) {
-        Site site = sites.find(host);
-        return site == null ? list : site.routes();
+    private RuleList of(String host) {
+        RuleList ofSite = ofSites.find(host);
+        return ofSite == null ? general : ofSite;
     }
 
     /**
@@ -179,16 +170,16 @@ public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> t
      */
     public List<String> keysOf(String name) {
         String plain = CacheKey.withoutScheme(name);
-        boolean isPage = CacheKey.isPage(plain);
-        String host = isPage ? CacheKey.authority(plain) : "";
-        String target = isPage ? CacheKey.target(plain) : plain;
-        String path = Route.pathOf(target);
+        if (!CacheKey.isPage(plain)) {
+            return List.of(plain);
+        }
+        String host = CacheKey.authority(plain);
+        String target = CacheKey.target(plain);
         Set<String> keys = new LinkedHashSet<>(List.of(plain));
-        for (Route route : of(host)) {
-            if (isPage && route.mayMatch(host, path)) {
-                String key = CacheKey.unconditional(route.pageKey("https", host, target));
-                keys.add(CacheKey.withoutScheme(key));
-            }
+        for (KeyNormalizer each : of(host).normalizers(host, UrlPath.of(target))) {
+            keys.add(
+                    CacheKey.withoutScheme(
+                            CacheKey.ofPage("https", each.host(host), each.target(target))));
         }
         return List.copyOf(keys);
     }
@@ -199,8 +190,7 @@ public record Routes(HostMap<Site> sites, List<Route> list, List<AddressRange> t
      */
     public String prefixOf(String prefix) {
         Site site = CacheKey.isPage(prefix) ? sites.find(CacheKey.authority(prefix)) : null;
-        String shared =
-                site == null ? "" : site.routes().getLast().options().keyNormalizer().host();
+        String shared = site == null ? "" : site.sharedHost();
         return shared.isEmpty()
                 ? prefix
                 : CacheKey.ofPage("https", shared, CacheKey.target(prefix));

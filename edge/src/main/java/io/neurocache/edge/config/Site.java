@@ -1,32 +1,39 @@
 package io.neurocache.edge.config;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
- * A site of origins.yaml: its hosts, and the routes that only requests for them use.
+ * A site of origins.yaml: its hosts, and the rules that only requests for them use.
  *
  * <p>Immutable; safe from any thread.
  *
  * @param hosts at least one, in lower case; {@code *.example.com} stands for one label
  * @param servesHttp whether http requests are served; otherwise they are redirected to https
  * @param needsClientCertificate whether only clients with a certificate are served
- * @param routes the first match wins; the last one matches every request
+ * @param rules in their order of precedence; one of them matches every request
  */
 public record Site(
-        List<String> hosts,
-        boolean servesHttp,
-        boolean needsClientCertificate,
-        List<Route> routes) {
+        List<String> hosts, boolean servesHttp, boolean needsClientCertificate, List<Rule> rules) {
     public Site {
         hosts = List.copyOf(hosts);
-        routes = List.copyOf(routes);
-        if (hosts.isEmpty() || routes.isEmpty()) {
+        rules = List.copyOf(rules);
+        if (hosts.isEmpty() || rules.isEmpty()) {
             throw new IllegalArgumentException("a site must have a host and a route");
         }
     }
 
     /** Creates a site for all clients. */
-    public Site(List<String> hosts, boolean servesHttp, List<Route> routes) {
-        this(hosts, servesHttp, false, routes);
+    public Site(List<String> hosts, boolean servesHttp, List<Rule> rules) {
+        this(hosts, servesHttp, false, rules);
+    }
+
+    /** Returns the host whose pages all hosts share; empty if each has its own. */
+    String sharedHost() {
+        return rules.stream()
+                .map(rule -> rule.find(RouteKey.SHARE_HOSTS))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse("");
     }
 }

@@ -1,12 +1,15 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
+
 /**
  * Replaces the path of a request, or only its literal start.
  *
  * <p>Immutable; safe from any thread.
  *
- * @param start the start of the path that is replaced, with its leading slash; everything if the
- *     rest is not kept
+ * @param start the start of the path that is replaced, decoded and with its leading slash;
+ *     everything if the rest is not kept
  * @param to the replacement: a path or, for redirects, a URL
  * @param keepsRest whether the rest of the path and the query follow the replacement
  */
@@ -32,11 +35,31 @@ public record UrlChange(String start, String to, boolean keepsRest) {
                     "** stands for what ** in the path matched, so the path must end in ** and have"
                             + " no other wildcards");
         }
-        return new UrlChange("/" + literal, to.substring(0, to.length() - REST.length()), true);
+        String start = "/" + UrlPath.decoded(literal);
+        String newStart = to.substring(0, to.length() - REST.length());
+        // Otherwise clients could continue a host name, or make a dot segment of /old../x.
+        if (newStart.matches("https?://[^/?]*")
+                || (newStart.endsWith("/") && !start.endsWith("/"))) {
+            throw new IllegalArgumentException("** must follow a slash both here and in the path");
+        }
+        return new UrlChange(start, newStart, true);
+    }
+
+    /** Creates the change of a path on its way to the origin, like {@link #of}. */
+    static UrlChange ofRewrite(Glob path, String to) {
+        if (!to.startsWith("/") || !Tokens.isTarget(to) || to.indexOf('#') >= 0) {
+            throw new IllegalArgumentException("must be a path, such as /new/**");
+        }
+        return of(path, to);
     }
 
     /** Returns the new path and query, or URL, for a request that the route matched. */
     public String apply(String target) {
-        return keepsRest ? to + target.substring(Math.min(start.length(), target.length())) : to;
+        return keepsRest ? to + UrlPath.after(start, target) : to;
+    }
+
+    @Override
+    public String toString() {
+        return keepsRest ? to + REST : to;
     }
 }

@@ -3,24 +3,228 @@ package io.neurocache.edge.http;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spellings of a URL's path. An origin may decode and resolve a path before it chooses a page,
- * so a rule for {@code /admin/**} has to cover {@code /%61dmin/}, {@code //admin/} and {@code
- * /x/../admin/} as well.
+ * The path of a URL, in all the ways in which common servers read it.
  *
- * <p>Stateless and safe from any thread; never throws on input.
+ * <p>The {@link #literal} reading is decoded and has no empty segments. The {@link #readings} also
+ * have every combination of what only some servers do:
+ *
+ * <ul>
+ *   <li>take the first segment after two slashes for a host (the URL parser of Node.js);
+ *   <li>remove {@code ;parameters}, before or after decoding (Tomcat, Jetty);
+ *   <li>keep an encoded slash within its segment (Express, Rails), or decode twice;
+ *   <li>end the path at an encoded NUL, {@code ?} or {@code #};
+ *   <li>take a backslash for a slash, and ignore dots, white space and {@code ::$DATA} at the end
+ *       of a segment (Windows);
+ *   <li>run the PHP script in the middle of a path, which for {@code index.php} serves the rest.
+ * </ul>
+ *
+ * <p>An instance is confined to one thread. Takes linear time; never throws on input.
  */
 public final class UrlPath {
+    /** What separates a PHP script from the rest of the path. */
+    public static final String SCRIPT = ".php/";
+
+    /** Limits the work for one path: the length of all its readings together. */
+    private static final int MAX_READING_CHARS = 32 * 1024;
+
+    private static final String FRONT_CONTROLLER = "/index" + SCRIPT;
     private static final Pattern ENCODED_DOT = Pattern.compile("%2e", Pattern.CASE_INSENSITIVE);
     private static final Pattern SLASHES = Pattern.compile("/{2,}");
     private static final Pattern SEPARATORS = Pattern.compile("[/\\\\]");
+    private static final Pattern PARAMETERS = Pattern.compile(";[^/]*+");
+    private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.\\.?+\\s*+(?:/|$)");
 
-    private UrlPath() {}
+    private static final List<UnaryOperator<String>> BEFORE_DECODING =
+            List.of(
+                    replacing("^/[/\\\\]++[^/\\\\]*+", "/"),
+                    UrlPath::withoutParameters,
+                    replacing("%2[fF]", "%252F"));
+
+    private static final List<UnaryOperator<String>> AFTER_DECODING =
+            List.of(
+                    UrlPath::decoded,
+                    replacing("(?s)[\\x00?#].*+", ""),
+                    path -> path.replace('\\', '/'),
+                    UrlPath::withoutParameters,
+                    UrlPath::withTrimmedSegments);
+
+    private final String target;
+    private final String path;
+    private final String literal;
+
+    /** Computed at their first use: most rules only need the literal reading. */
+    private @Nullable Readings readings;
+
+    /** Both lists are empty if the path is ambiguous. */
+    private record Readings(List<String> all, List<String> withPathInfo) {}
+
+    private UrlPath(String target) {
+        int query = target.indexOf('?');
+        this.target = target;
+        this.path = query < 0 ? target : target.substring(0, query);
+        this.literal = relative(decoded(path));
+    }
+
+    /** Parses the target of a request, or the key of an object. */
+    public static UrlPath of(String targetOrKey) {
+        return new UrlPath(targetOrKey.startsWith("/") ? targetOrKey : "/" + targetOrKey);
+    }
+
+    /** Returns the path and query as they were sent, with a leading slash. */
+    public String target() {
+        return target;
+    }
+
+    /** Returns the path decoded, and without leading slash, empty segments and query. */
+    public String literal() {
+        return literal;
+    }
+
+    /** Returns all readings in the form of the literal one, which is among them. */
+    public List<String> readings() {
+        return read().all;
+    }
+
+    /** Returns the readings that do not stop at a PHP script. */
+    public List<String> readingsWithPathInfo() {
+        return read().withPathInfo;
+    }
+
+    /**
+     * Returns whether the path could stand for any other: it has too many readings, or one of them
+     * has a dot segment. Then none are listed.
+     */
+    public boolean isAmbiguous() {
+        return read().all.isEmpty();
+    }
+
+    private Readings read() {
+        if (readings == null) {
+            List<String> one = List.of(literal);
+            readings = isPlain() ? new Readings(one, one) : readAll();
+        }
+        return readings;
+    }
+
+    private boolean isPlain() {
+        for (int at = 1; at < path.length(); at++) {
+            char c = path.charAt(at);
+            char before = path.charAt(at - 1);
+            if (c == '%'
+                    || c == ';'
+                    || c == '\\'
+                    || c == '$'
+                    || (c == '/' && (before == '/' || before == '.' || isScript(path, at)))) {
+                return false;
+            }
+        }
+        return !path.endsWith(".");
+    }
+
+    private Readings readAll() {
+        Set<String> encoded = vary(Set.of(path), BEFORE_DECODING);
+        Set<String> whole = vary(encoded.stream().map(UrlPath::decoded).toList(), AFTER_DECODING);
+        Set<String> all = vary(whole, List.of(UrlPath::withoutFrontController, UrlPath::script));
+        if (all.stream().anyMatch(each -> DOT_SEGMENT.matcher(each).find()) || all.isEmpty()) {
+            return new Readings(List.of(), List.of());
+        }
+        return new Readings(
+                all.stream().map(UrlPath::relative).toList(),
+                whole.stream().map(UrlPath::relative).toList());
+    }
+
+    /** Returns paths with and without each step; none if that takes too much. */
+    private static Set<String> vary(Collection<String> paths, List<UnaryOperator<String>> steps) {
+        Set<String> varied = new HashSet<>(paths);
+        for (UnaryOperator<String> step : steps) {
+            varied.addAll(varied.stream().map(step).toList());
+            if (varied.stream().mapToInt(String::length).sum() > MAX_READING_CHARS) {
+                return Set.of();
+            }
+        }
+        return varied;
+    }
+
+    private static UnaryOperator<String> replacing(String expression, String replacement) {
+        Pattern pattern = Pattern.compile(expression);
+        return path -> pattern.matcher(path).replaceAll(replacement);
+    }
+
+    private static String withoutParameters(String path) {
+        return PARAMETERS.matcher(path).replaceAll("");
+    }
+
+    private static String withTrimmedSegments(String path) {
+        StringJoiner trimmed = new StringJoiner("/");
+        for (String segment : path.split("/", -1)) {
+            int stream = segment.indexOf("::$");
+            String name = (stream < 0 ? segment : segment.substring(0, stream)).trim();
+            int end = name.length();
+            while (end > 0 && (name.charAt(end - 1) == '.' || name.charAt(end - 1) <= ' ')) {
+                end--;
+            }
+            // A name of only dots stays: it may be a dot segment.
+            trimmed.add(end == 0 ? name : name.substring(0, end));
+        }
+        return trimmed.toString();
+    }
+
+    private static String withoutFrontController(String path) {
+        int end = script(path).length() + 1;
+        int start = end - FRONT_CONTROLLER.length();
+        return path.regionMatches(true, start, FRONT_CONTROLLER, 0, FRONT_CONTROLLER.length())
+                ? path.substring(0, start + 1) + path.substring(end)
+                : path;
+    }
+
+    /** Returns a path up to the end of its first PHP script. */
+    private static String script(String path) {
+        int slash = path.indexOf('/');
+        while (slash >= 0 && !isScript(path, slash)) {
+            slash = path.indexOf('/', slash + 1);
+        }
+        return slash < 0 ? path : path.substring(0, slash);
+    }
+
+    private static boolean isScript(String path, int slash) {
+        return path.regionMatches(true, slash + 1 - SCRIPT.length(), SCRIPT, 0, SCRIPT.length());
+    }
+
+    private static String relative(String path) {
+        String merged = path.contains("//") ? SLASHES.matcher(path).replaceAll("/") : path;
+        return merged.isEmpty() ? merged : merged.substring(1);
+    }
+
+    /**
+     * Returns what follows the start of a path as it was sent, with the query.
+     *
+     * @param start how the {@link #literal} reading begins, with a slash before it
+     */
+    public static String after(String start, String target) {
+        int at = 0;
+        int previous = 0;
+        int left = start.getBytes(StandardCharsets.UTF_8).length;
+        while (left > 0 && at < target.length() && target.charAt(at) != '?') {
+            boolean isEncoded = isEncoded(target, at);
+            int unit =
+                    isEncoded ? HexFormat.fromHexDigits(target, at + 1, at + 3) : target.charAt(at);
+            at += isEncoded ? 3 : 1;
+            left -= unit == '/' && previous == '/' ? 0 : 1;
+            previous = unit;
+        }
+        return target.substring(at);
+    }
 
     /**
      * Returns a target without dot segments (RFC 3986 §5.2.4); the same instance if it has none.
@@ -76,12 +280,6 @@ public final class UrlPath {
             }
         }
         return false;
-    }
-
-    /** Returns a path as patterns match it: decoded, and without empty segments. */
-    public static String forMatching(String path) {
-        String decoded = decoded(path);
-        return decoded.contains("//") ? SLASHES.matcher(decoded).replaceAll("/") : decoded;
     }
 
     /** Decodes percent-encoded bytes as UTF-8. Other characters stay as they are. */

@@ -1,6 +1,5 @@
 package io.neurocache.edge.rules;
 
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -107,19 +106,6 @@ public record StorePolicy(
         OFF
     }
 
-    /** Returns the same policy with or without compression. */
-    public StorePolicy with(Compression other) {
-        return new StorePolicy(
-                ttlSeconds,
-                errorTtlMillis,
-                setCookie,
-                sharedMaxAge,
-                caching,
-                other,
-                ttlByStatus,
-                staleWhileRevalidateSeconds);
-    }
-
     /** Whether the edge compresses what it stores. */
     public enum Compression {
         /** Compressible responses get compressed copies; see {@link CompressionRules}. */
@@ -137,22 +123,7 @@ public record StorePolicy(
         /** Store the response without its Set-Cookie lines. */
         STRIP,
         /** Store it with its cookie, unless its lifetime is an estimate. */
-        STORE;
-
-        /**
-         * Parses the value in origins.yaml.
-         *
-         * @throws IllegalArgumentException when it is unknown; the message lists the accepted
-         *     values
-         */
-        public static SetCookie parse(String text) {
-            for (SetCookie each : values()) {
-                if (each.name().toLowerCase(Locale.ROOT).equals(text)) {
-                    return each;
-                }
-            }
-            throw new IllegalArgumentException("must be refuse, strip or store");
-        }
+        STORE
     }
 
     /** How s-maxage affects the directives of RFC 5861. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * bytes 2-3    status
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the log index that was applied when the response was requested
- * bytes 54-61  ID of the origins it comes from (see Route.originsId), 0 for a PUT
+ * bytes 54-61  ID of the origins it comes from (see Route.identity), 0 for a PUT
  * byte  62     number of tags, at most {@value CacheTag#MAX_TAGS}
  * byte  63     number of compressed copies; {@value #PENDING} if they are still to be made
  * from  64     hash of each tag (see NameHashes.tag), 8 bytes

@@ -69,7 +69,7 @@ public final class TrafficRecorder implements ResponseListener {
 
         void count(FinishedResponse response, Outcome outcome) {
             Route route = response.route();
-            int series = route == null ? 0 : route.metricLabel().series();
+            int series = route == null ? 0 : route.series();
             RouteTraffic counted = routes.getPlain(series);
             if (counted == null) {
                 counted = new RouteTraffic();
@@ -124,7 +124,7 @@ public final class TrafficRecorder implements ResponseListener {
     /**
      * The numbers of a route since the start.
      *
-     * @param name that of {@link Routes.Listed#name}, or {@link #OTHER}
+     * @param name that of {@link Route#name}, or {@link #OTHER}
      */
     public record Total(String name, RouteTraffic traffic) {}
 

@@ -1,7 +1,6 @@
 package io.neurocache.edge.upstream;
 
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
 import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -90,8 +89,7 @@ public final class UpstreamRequestBuilder {
     public @Nullable RequestHead toPeers(ClientRequest client, RequestHead toOrigin) {
         RequestHead request = client.head();
         Route route = client.route();
-        if (request.authority().isEmpty()
-                || (route != null && route.options().access().isRestricted())) {
+        if (request.authority().isEmpty() || (route != null && route.access().isRestricted())) {
             return null;
         }
         Fields.Builder fields = toOrigin.fields().toBuilder().remove("Via");
@@ -117,7 +115,7 @@ public final class UpstreamRequestBuilder {
     public RequestHead forwarded(ClientRequest client) {
         RequestHead request = client.head();
         Route route = client.route();
-        List<String> changed = route == null ? List.of() : route.options().requestFields().names();
+        List<String> changed = route == null ? List.of() : route.requestFields().names();
         Fields fields = UpstreamFields.forPassThrough(request.fields(), changed);
         String required = fields.combined("If-Match");
         if (required != null) {
@@ -142,8 +140,7 @@ public final class UpstreamRequestBuilder {
             fields.add("X-Forwarded-For", addresses);
         }
         Route route = client.route();
-        RouteOptions options = route == null ? RouteOptions.NONE : route.options();
-        UrlChange rewrite = options.rewrite();
+        UrlChange rewrite = route == null ? null : route.rewrite();
         String scheme = client.visitor().scheme();
         String authority = "";
         if (CacheKey.isPage(client.key())) {
@@ -159,7 +156,7 @@ public final class UpstreamRequestBuilder {
                 scheme,
                 authority,
                 rewrite == null ? target : rewrite.apply(target),
-                options.requestFields().apply(fields.build()));
+                route == null ? fields.build() : route.requestFields().apply(fields.build()));
     }
 
     private static String appended(Fields fields, String name, String value) {

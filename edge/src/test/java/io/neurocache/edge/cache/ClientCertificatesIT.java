@@ -13,8 +13,8 @@ import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -66,7 +66,7 @@ class ClientCertificatesIT {
     void start() throws Exception {
         client = TestClients.selfSigned("partner");
         origin = FakeOrigin.start(FakeOrigin.ok("page"));
-        Route route = Route.of(Glob.of("**"), List.of(origin.address()));
+        Rule route = Rule.of(Glob.of("**"), List.of(origin.address()));
         Map<String, Site> sites =
                 Map.of(
                         OPEN, new Site(List.of(OPEN), false, List.of(route)),

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -66,7 +67,7 @@ class CompressionIT {
     }
 
     private EdgeRig start(FakeOrigin origin) throws IOException {
-        Route site = Route.ofSite(Glob.of("**"), List.of(origin.address()));
+        Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         return EdgeRig.start(folder, new Routes(List.of(site)));
     }
 

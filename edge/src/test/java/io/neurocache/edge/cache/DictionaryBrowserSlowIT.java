@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -81,7 +82,7 @@ class DictionaryBrowserSlowIT {
                 FakeOrigin.start(
                         FakeOrigin.each(
                                 (request, with) -> with.send(responseTo(request.target()))));
-        Route site = Route.ofSite(Glob.of("**"), List.of(origin.address()));
+        Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig = EdgeRig.start(folder, new Routes(List.of(site)));
     }
 

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -73,7 +74,7 @@ class DictionaryIT {
                 FakeOrigin.start(
                         FakeOrigin.each(
                                 (request, with) -> with.send(responseTo(request.target()))));
-        Route site = Route.ofSite(Glob.of("**"), List.of(origin.address()));
+        Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig = EdgeRig.start(folder, new Routes(List.of(site)));
         client = HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build();
     }

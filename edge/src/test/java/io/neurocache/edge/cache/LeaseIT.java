@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
@@ -36,24 +38,8 @@ class LeaseIT {
 
     private EdgeRig rig(TaggedOrigin origin, Route.WhenPartitioned whenPartitioned)
             throws Exception {
-        Route plain = Route.of(Glob.of("**"), List.of(origin.origin().address()));
-        Route route =
-                new Route(
-                        plain.pattern(),
-                        plain.host(),
-                        plain.options(),
-                        plain.origins(),
-                        plain.preserveHost(),
-                        plain.purgeFrom(),
-                        plain.healthPath(),
-                        plain.storePolicy(),
-                        plain.staleIfError(),
-                        plain.staleIfUnreachable(),
-                        whenPartitioned,
-                        Duration.ofSeconds(30),
-                        plain.connectTimeout(),
-                        plain.responseTimeout(),
-                        plain.mayPrefetch());
+        Rule plain = Rule.of(Glob.of("**"), List.of(origin.origin().address()));
+        Rule route = plain.with(RouteKey.WHEN_PARTITIONED, whenPartitioned);
         return EdgeRig.start(
                 folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));
     }

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginRules;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -34,26 +35,11 @@ class LongResponsesIT {
 
     @TempDir Path folder;
 
-    private EdgeRig rig(FakeOrigin origin, OriginRules rules) throws IOException {
-        Route plain = Route.of(Glob.of("**"), List.of(origin.address()));
-        Route route =
-                new Route(
-                        plain.pattern(),
-                        plain.host(),
-                        plain.options(),
-                        plain.origins(),
-                        plain.preserveHost(),
-                        plain.purgeFrom(),
-                        plain.healthPath(),
-                        plain.storePolicy(),
-                        plain.staleIfError(),
-                        plain.staleIfUnreachable(),
-                        plain.whenPartitioned(),
-                        plain.staleWhenPartitioned(),
-                        plain.connectTimeout(),
-                        TIMEOUT,
-                        plain.mayPrefetch(),
-                        rules);
+    private EdgeRig rig(FakeOrigin origin, Duration headTimeout) throws IOException {
+        Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
+        Rule route =
+                plain.with(RouteKey.RESPONSE_TIMEOUT, TIMEOUT)
+                        .with(RouteKey.HEAD_TIMEOUT, headTimeout);
         return EdgeRig.start(folder, new Routes(List.of(route)));
     }
 
@@ -66,7 +52,7 @@ class LongResponsesIT {
     @ValueSource(strings = {"GET", "POST"})
     void aLongPollIsNeitherCutNorRepeated(String method) throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(LongResponsesIT::poll));
-                EdgeRig rig = rig(origin, OriginRules.DEFAULTS)) {
+                EdgeRig rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
             HttpResponse<String> response = rig.send(method, "/poll?t=1", "");
             assertEquals(200, response.statusCode());
             assertEquals("news", response.body());
@@ -88,7 +74,7 @@ class LongResponsesIT {
                     with.send("Content-Length: 1\r\n\r\n" + run);
                 });
         try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = rig(origin, OriginRules.DEFAULTS)) {
+                EdgeRig rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
             HttpRequest report = HttpRequest.newBuilder(rig.uri("/report")).build();
             var first = rig.client().sendAsync(report, HttpResponse.BodyHandlers.ofString());
             Await.until(() -> runs.get() == 1, () -> "no request to the origin");
@@ -104,7 +90,7 @@ class LongResponsesIT {
     @ValueSource(strings = {"GET", "POST"})
     void aStatedTimeoutCounts(String method) throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(LongResponsesIT::poll));
-                EdgeRig rig = rig(origin, OriginRules.DEFAULTS.withHeadTimeout(TIMEOUT))) {
+                EdgeRig rig = rig(origin, TIMEOUT)) {
             assertEquals(504, rig.send(method, "/poll?t=1", "").statusCode());
         }
     }
@@ -121,7 +107,7 @@ class LongResponsesIT {
                     with.awaitEnd();
                 });
         try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = rig(origin, OriginRules.DEFAULTS)) {
+                EdgeRig rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
             HttpRequest request =
                     HttpRequest.newBuilder(rig.uri("/events")).header("Accept", accept).build();
             HttpResponse<InputStream> events =

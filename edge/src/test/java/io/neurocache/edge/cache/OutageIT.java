@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -106,10 +106,10 @@ class OutageIT {
                                 folder,
                                 new Routes(
                                         List.of(
-                                                Route.of(
+                                                Rule.of(
                                                         Glob.of("slow/**"),
                                                         List.of(slow.address())),
-                                                Route.of(Glob.of("**"), List.of(quick.address())))),
+                                                Rule.of(Glob.of("**"), List.of(quick.address())))),
                                 Limits.DEFAULTS.with(Limit.MAX_FILLS, 20),
                                 EdgeRig.SLAB_BYTES)) {
             List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();

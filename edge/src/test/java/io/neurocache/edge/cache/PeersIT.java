@@ -10,8 +10,8 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.Await;
@@ -82,8 +82,8 @@ class PeersIT {
         origin.close();
     }
 
-    private static Route route(FakeOrigin to) {
-        return Route.of(Glob.of("site/**"), List.of(to.address()));
+    private static Rule route(FakeOrigin to) {
+        return Rule.of(Glob.of("site/**"), List.of(to.address()));
     }
 
     private EdgeRig edge(int member) {
@@ -482,7 +482,7 @@ class PeersIT {
     @Test
     void aForgedPeerFieldGrantsNothing() throws Exception {
         int fetcher = fetcher("site/a");
-        long origins = route(origin).originsId();
+        long origins = new Routes(List.of(route(origin))).all().getFirst().route().identity();
         String question = "member=9, ordered=0, origins=" + origins;
         HttpResponse<String> answer =
                 edge(fetcher).get("/cache/site/a", "NeuroCache-Peer", question);

@@ -5,22 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.KeyNormalizer;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.NamedPattern;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
+import io.neurocache.edge.config.Redirect;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.UrlChange;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -33,6 +31,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.apache.commons.codec.digest.Crypt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,9 +58,12 @@ class RouteOptionsIT {
                 }));
     }
 
-    private static Route route(FakeOrigin origin, Conditions conditions, KeyNormalizer normalizer) {
-        return Route.of(Glob.of("**"), List.of(origin.address()))
-                .with(new RouteOptions(conditions, normalizer));
+    private static Rule route(FakeOrigin origin, Conditions conditions, KeyNormalizer normalizer) {
+        return route(origin)
+                .when(conditions)
+                .with(RouteKey.IGNORE_QUERY, normalizer.parameters())
+                .with(RouteKey.SORT_QUERY, normalizer.sortsQuery())
+                .with(RouteKey.SHARE_HOSTS, normalizer.host());
     }
 
     private static String body(String response) {
@@ -133,7 +135,7 @@ class RouteOptionsIT {
 
     @Test
     void requestsThatMeetTheConditionsOfARouteDoNotShareResponsesWithOthers() throws Exception {
-        Conditions beta = new Conditions(List.of(), null, NamedPattern.parse("beta"), null);
+        Conditions beta = Conditions.of(NamedPattern.Place.COOKIE, "beta");
         try (FakeOrigin origin = origin();
                 FakeOrigin next =
                         FakeOrigin.start(
@@ -165,28 +167,8 @@ class RouteOptionsIT {
         }
     }
 
-    private static Route route(FakeOrigin origin, AccessRules access) {
-        return route(origin, "**", access, null, null, FieldChanges.NONE, FieldChanges.NONE);
-    }
-
-    private static Route route(
-            FakeOrigin origin,
-            String path,
-            AccessRules access,
-            RouteOptions.Redirect redirect,
-            UrlChange rewrite,
-            FieldChanges requestFields,
-            FieldChanges responseFields) {
-        return Route.of(Glob.of(path), List.of(origin.address()))
-                .with(
-                        new RouteOptions(
-                                Conditions.NONE,
-                                KeyNormalizer.NONE,
-                                access,
-                                redirect,
-                                rewrite,
-                                requestFields,
-                                responseFields));
+    private static Rule route(FakeOrigin origin) {
+        return Rule.of(Glob.of("**"), List.of(origin.address()));
     }
 
     private static int status(String response) {
@@ -205,13 +187,10 @@ class RouteOptionsIT {
                                     + "X-Powered-By: PHP\r\nETag: \"1\"\r\nX-Server: a\r\n"
                                     + "Content-Length: 2\r\n\r\nhi");
                 });
-        FieldChanges changes =
-                new FieldChanges(
-                        List.of("Server", "X-Powered-By", "Cache-Control"),
-                        Fields.of("Cache-Control", "no-cache"));
+        Map<String, String> changes =
+                Map.of("Server", "", "X-Powered-By", "", "Cache-Control", "no-cache");
         try (FakeOrigin origin = FakeOrigin.start(script)) {
-            Route route =
-                    route(origin, "**", AccessRules.NONE, null, null, FieldChanges.NONE, changes);
+            Rule route = route(origin).with(RouteKey.HEADERS, changes);
             try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
                 List<String> responses =
                         List.of(
@@ -241,13 +220,9 @@ class RouteOptionsIT {
                 FakeOrigin.always(
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nVary: Cookie\r\n"
                                 + "Content-Length: 0\r\n\r\n");
-        FieldChanges changes =
-                new FieldChanges(
-                        List.of("Cookie", "Authorization"),
-                        Fields.of("Authorization", "Basic b3JpZ2lu"));
+        Map<String, String> changes = Map.of("Cookie", "", "Authorization", "Basic b3JpZ2lu");
         try (FakeOrigin origin = FakeOrigin.start(script)) {
-            Route route =
-                    route(origin, "**", AccessRules.NONE, null, null, changes, FieldChanges.NONE);
+            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, changes);
             try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
                 rig.ask("GET", "a", "/p", "Cookie: _ga=1", "Authorization: Basic eA==");
                 rig.ask("GET", "a", "/p", "Cookie: _ga=2");
@@ -261,7 +236,7 @@ class RouteOptionsIT {
     /** To CGI, WSGI and PHP, {@code X_User} is the same field as {@code X-User}. */
     @Test
     void aClientCannotImitateAFieldOfTheEdgeByAnotherSpelling() throws Exception {
-        FieldChanges changes = new FieldChanges(List.of("X-User"), Fields.of("X-User", "edge"));
+        Map<String, String> changes = Map.of("X-User", "edge");
         String[] sent = {
             "X_User: eve",
             "X_Real_IP: 1.2.3.4",
@@ -270,8 +245,7 @@ class RouteOptionsIT {
             "api_key: 1"
         };
         try (FakeOrigin origin = origin()) {
-            Route route =
-                    route(origin, "**", AccessRules.NONE, null, null, changes, FieldChanges.NONE);
+            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, changes);
             try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
                 rig.ask("POST", "a", "/p", sent);
                 rig.ask("GET", "a", "/p", sent);
@@ -293,15 +267,9 @@ class RouteOptionsIT {
     void aRewrittenPageKeepsItsPublicKey() throws Exception {
         try (FakeOrigin origin = origin()) {
             Glob path = Glob.of("api/**");
-            Route route =
-                    route(
-                            origin,
-                            "api/**",
-                            AccessRules.NONE,
-                            null,
-                            UrlChange.of(path, "/v2/**"),
-                            FieldChanges.NONE,
-                            FieldChanges.NONE);
+            Rule route =
+                    Rule.of(path, List.of(origin.address()))
+                            .with(RouteKey.REWRITE, UrlChange.of(path, "/v2/**"));
             try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
                 assertEquals("a/v2/x/y?z=1", body(rig.ask("GET", "a", "/api/x/y?z=1")));
                 assertEquals("a/v2/x", body(rig.ask("POST", "a", "/api/x")));
@@ -315,17 +283,10 @@ class RouteOptionsIT {
     @Test
     void redirectsReachNoOrigin() throws Exception {
         try (FakeOrigin origin = origin()) {
-            RouteOptions.Redirect redirect =
-                    new RouteOptions.Redirect(301, UrlChange.of(Glob.of("old/**"), "/**"));
-            Route route =
-                    route(
-                            origin,
-                            "old/**",
-                            AccessRules.NONE,
-                            redirect,
-                            null,
-                            FieldChanges.NONE,
-                            FieldChanges.NONE);
+            Redirect redirect = new Redirect(301, UrlChange.of(Glob.of("old/**"), "/**"));
+            Rule route =
+                    new Rule(Glob.of("old/**"), Conditions.NONE, Rule.Source.NONE)
+                            .with(RouteKey.REDIRECT, redirect);
             try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
                 String response = rig.ask("GET", "a", "/old/x?y=1");
                 assertEquals(301, status(response));
@@ -345,15 +306,15 @@ class RouteOptionsIT {
     void onlySomeAddressesMayUseARoute() throws Exception {
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.0/8"));
         List<AddressRange> others = List.of(AddressRange.parse("10.0.0.0/8"));
-        for (AccessRules access :
-                List.of(
-                        new AccessRules(others, List.of(), Map.of(), null),
-                        new AccessRules(here, here, Map.of(), null))) {
+        for (UnaryOperator<Rule> access :
+                List.<UnaryOperator<Rule>>of(
+                        rule -> rule.with(RouteKey.ALLOW, others),
+                        rule -> rule.with(RouteKey.ALLOW, here).with(RouteKey.DENY, here))) {
             try (FakeOrigin origin = origin();
                     EdgeRig rig =
                             EdgeRig.start(
                                     Files.createTempDirectory(folder, "edge"),
-                                    new Routes(List.of(route(origin, access))))) {
+                                    new Routes(List.of(access.apply(route(origin)))))) {
                 String peer = "NeuroCache-Peer: member=2, ordered=0, origins=1";
                 assertEquals(403, status(rig.ask("GET", "a", "/p")));
                 assertEquals(403, status(rig.ask("GET", "a", "/p", peer)));
@@ -376,18 +337,20 @@ class RouteOptionsIT {
         "/private%2fx, 403",
         "/img/..%2fadmin/, 400",
         "/img/..;/private/, 400",
+        "/PRIVATE/a, 403",
+        "/;/private;a/b, 403",
+        "/cache/Private/a, 403",
         "/img/a, 200"
     })
     void rulesCoverAllSpellingsOfAPath(String target, int expected) throws Exception {
-        AccessRules access =
-                new AccessRules(
-                        List.of(AddressRange.parse("10.0.0.0/8")), List.of(), Map.of(), null);
+        List<AddressRange> others = List.of(AddressRange.parse("10.0.0.0/8"));
         try (FakeOrigin origin = origin()) {
-            Route images = Route.of(Glob.of("img/**"), List.of(origin.address()));
-            RouteOptions options = route(origin, access).options();
-            Route restricted =
-                    Route.of(Glob.of("private/**"), List.of(origin.address())).with(options);
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(images, restricted)))) {
+            Rule images = Rule.of(Glob.of("img/**"), List.of(origin.address()));
+            Rule restricted =
+                    Rule.of(Glob.of("private/**"), List.of(origin.address()))
+                            .with(RouteKey.ALLOW, others);
+            try (EdgeRig rig =
+                    EdgeRig.start(folder, new Routes(List.of(images, restricted, route(origin))))) {
                 assertEquals(expected, status(rig.ask("GET", "a", target)));
             }
         }
@@ -396,9 +359,10 @@ class RouteOptionsIT {
     @Test
     void usersWithAPasswordShareCachedPages() throws Exception {
         String hash = Crypt.crypt("open: sésame", "$6$rounds=1000$salt");
-        AccessRules access = new AccessRules(List.of(), List.of(), Map.of("ali", hash), null);
+        UnaryOperator<Rule> access = rule -> rule.with(RouteKey.BASIC_AUTH, Map.of("ali", hash));
         try (FakeOrigin origin = origin();
-                EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route(origin, access))))) {
+                EdgeRig rig =
+                        EdgeRig.start(folder, new Routes(List.of(access.apply(route(origin)))))) {
             String right = basic("ali:open: sésame");
             assertEquals("a/p", body(rig.ask("GET", "a", "/p", right)));
             assertTrue(rig.ask("GET", "a", "/p", right).contains("NeuroCache; hit"));
@@ -428,15 +392,16 @@ class RouteOptionsIT {
     @Test
     void aClientThatSendsTooManyRequestsIsToldToWait() throws Exception {
         RateLimit limit = new RateLimit(2, Duration.ofHours(1), 1);
-        AccessRules access = new AccessRules(List.of(), List.of(), Map.of(), limit);
+        UnaryOperator<Rule> access = rule -> rule.with(RouteKey.RATE_LIMIT, limit);
         try (FakeOrigin origin = origin();
-                EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route(origin, access))))) {
+                EdgeRig rig =
+                        EdgeRig.start(folder, new Routes(List.of(access.apply(route(origin)))))) {
             assertEquals(200, status(rig.ask("GET", "a", "/p")));
             assertEquals(200, status(rig.ask("GET", "a", "/p")));
             String response = rig.ask("GET", "a", "/p");
             assertEquals(429, status(response));
             assertTrue(response.contains("Retry-After: 1"), response);
-            long originsId = rig.edge().routes().all().getFirst().route().originsId();
+            long originsId = rig.edge().routes().all().getFirst().route().identity();
             String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + originsId;
             for (String key : List.of("", ", key=::", ", key=:a2V5:")) {
                 String rejected = rig.ask("GET", "a", "/p", forged + key);
@@ -464,7 +429,7 @@ class RouteOptionsIT {
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                 + "X-Magento-Tags: cat_p_1,cat_p_2\r\nContent-Length: 0\r\n\r\n");
         try (FakeOrigin origin = FakeOrigin.start(script)) {
-            Route plain = Route.of(Glob.of("**"), List.of(origin.address()));
+            Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
             try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(plain)))) {
                 rig.ask("GET", "a", "/p");
                 String token = "Authorization: Bearer a-token-for-the-tests-0123";

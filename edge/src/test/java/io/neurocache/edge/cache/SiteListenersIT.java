@@ -11,8 +11,8 @@ import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -72,7 +72,7 @@ class SiteListenersIT {
     }
 
     private Routes routes(boolean servesHttp, List<AddressRange> trustedProxies) {
-        Route route = Route.of(Glob.of("**"), List.of(origin.address()));
+        Rule route = Rule.of(Glob.of("**"), List.of(origin.address()));
         Site site = new Site(List.of(HOST), servesHttp, List.of(route));
         return new Routes(new HostMap<>(Map.of(HOST, site)), List.of(), trustedProxies);
     }
@@ -184,7 +184,7 @@ class SiteListenersIT {
 
     @Test
     void anotherEdgeGetsPagesFromTheNodesOwnListener() throws Exception {
-        String peer = rig.expectPeer(routes(false, List.of()).all().getFirst().route().originsId());
+        String peer = rig.expectPeer(routes(false, List.of()).all().getFirst().route().identity());
         String page = rig.ask("GET", HOST, "/admin/", peer);
         assertEquals("shop", body(page));
         assertTrue(page.contains("\r\nNeuroCache-Peer: "), page);

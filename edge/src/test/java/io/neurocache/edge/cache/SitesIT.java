@@ -9,13 +9,11 @@ import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.HostMap;
-import io.neurocache.edge.config.KeyNormalizer;
 import io.neurocache.edge.config.NamedPattern;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -50,29 +48,16 @@ class SitesIT {
         return FakeOrigin.start(FakeOrigin.always(ok(name)));
     }
 
-    private static Route route(String host, FakeOrigin origin) {
+    private static Rule route(String host, FakeOrigin origin) {
         return route(host, origin, true, List.of());
     }
 
-    private static Route route(
+    private static Rule route(
             String host, FakeOrigin origin, boolean preserveHost, List<AddressRange> purgeFrom) {
-        Route plain = Route.of(Glob.of("**"), List.of(origin.address()));
-        return new Route(
-                plain.pattern(),
-                host,
-                plain.options(),
-                plain.origins(),
-                preserveHost,
-                purgeFrom,
-                plain.healthPath(),
-                plain.storePolicy(),
-                plain.staleIfError(),
-                plain.staleIfUnreachable(),
-                plain.whenPartitioned(),
-                plain.staleWhenPartitioned(),
-                plain.connectTimeout(),
-                plain.responseTimeout(),
-                plain.mayPrefetch());
+        Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
+        return plain.when(Conditions.ofHost(host))
+                .with(RouteKey.PRESERVE_HOST, preserveHost)
+                .with(RouteKey.PURGE_FROM, purgeFrom);
     }
 
     private static String body(String response) {
@@ -333,35 +318,10 @@ class SitesIT {
     }
 
     private static HostMap<Site> shop(FakeOrigin origin) {
-        Route all = route("", origin);
-        StorePolicy off =
-                new StorePolicy(
-                        0,
-                        0,
-                        StorePolicy.SetCookie.REFUSE,
-                        StorePolicy.SharedMaxAge.STRICT,
-                        StorePolicy.Caching.OFF,
-                        StorePolicy.Compression.OFF);
-        Route forSessions =
-                new Route(
-                        all.pattern(),
-                        "",
-                        new RouteOptions(
-                                new Conditions(
-                                        List.of(), null, NamedPattern.parse("session"), null),
-                                KeyNormalizer.NONE),
-                        all.origins(),
-                        true,
-                        List.of(),
-                        "",
-                        off,
-                        all.staleIfError(),
-                        all.staleIfUnreachable(),
-                        all.whenPartitioned(),
-                        all.staleWhenPartitioned(),
-                        all.connectTimeout(),
-                        all.responseTimeout(),
-                        false);
+        Rule all = route("", origin);
+        Rule forSessions =
+                all.when(Conditions.of(NamedPattern.Place.COOKIE, "session"))
+                        .with(RouteKey.CACHE, false);
         Site site = new Site(List.of("shop.example"), true, List.of(forSessions, all));
         return new HostMap<>(Map.of("shop.example", site));
     }

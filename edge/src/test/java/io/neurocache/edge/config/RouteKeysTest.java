@@ -1,15 +1,9 @@
 package io.neurocache.edge.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -17,15 +11,22 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The conditions of routes, and the cache keys of URLs under them. */
+/** The cache keys of URLs under routes. */
 final class RouteKeysTest {
     private static final List<OriginAddress> ORIGIN =
             List.of(OriginAddress.parse("http://127.0.0.1:9000"));
 
+    private static Rule rule(Conditions conditions, KeyNormalizer normalizer) {
+        return Rule.of(Glob.of("**"), ORIGIN)
+                .when(conditions)
+                .with(RouteKey.IGNORE_QUERY, normalizer.parameters())
+                .with(RouteKey.SORT_QUERY, normalizer.sortsQuery())
+                .with(RouteKey.SHARE_HOSTS, normalizer.host());
+    }
+
     private static Route route(Conditions conditions, KeyNormalizer normalizer) {
-        return Route.of(Glob.of("**"), ORIGIN).with(new RouteOptions(conditions, normalizer));
+        return new Routes(List.of(rule(conditions, normalizer))).all().getFirst().route();
     }
 
     private static KeyNormalizer ignoring(boolean sorts, String... patterns) {
@@ -72,81 +73,9 @@ final class RouteKeysTest {
                 "https://a/?a=2&a=1&a-b=3&b=0", route.pageKey("https", "a", "/?b=0&a=2&a-b=3&a=1"));
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "beta|beta=1|true",
-                "beta|xbeta=1; beta2=1|false",
-                "beta=1|a=b; beta=1|true",
-                "beta=1|beta=|false",
-                "beta=*/x|beta=a/b/x|true",
-                "*=1|a=2;b=1|true",
-            })
-    void aCookieMayBeRequiredWithAValue(String pattern, String cookies, boolean holds) {
-        Conditions conditions = new Conditions(List.of(), null, NamedPattern.parse(pattern), null);
-
-        assertEquals(holds, conditions.hold(request("GET", "/", "cookie", cookies)));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "v|/a?v|true",
-                "v|/a?x=v|false",
-                "v|/v|false",
-                "v=2|/a?v=1&v=2|true",
-                "v=2|/a?v=22|false",
-            })
-    void aParameterMayBeRequired(String pattern, String target, boolean holds) {
-        Conditions conditions = new Conditions(List.of(), null, null, NamedPattern.parse(pattern));
-
-        assertEquals(holds, conditions.hold(request("GET", target)));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "user-agent|true",
-                "User-Agent=*Bot*|true",
-                "User-Agent=Bot*|false",
-                "Accept|false",
-            })
-    void aHeaderFieldMayBeRequired(String pattern, boolean holds) {
-        Conditions conditions =
-                new Conditions(List.of(), Conditions.Header.parse(pattern), null, null);
-        RequestHead request = request("GET", "/", "User-Agent", "Mozilla/5.0 (Bot/1.0)");
-
-        assertEquals(holds, conditions.hold(request));
-    }
-
-    @Test
-    void allConditionsMustHold() {
-        Conditions conditions = new Conditions(List.of("GET"), null, NamedPattern.parse("a"), null);
-
-        assertTrue(conditions.hold(request("HEAD", "/", "Cookie", "a=1")));
-        assertFalse(conditions.hold(request("POST", "/", "Cookie", "a=1")));
-        assertFalse(conditions.hold(request("GET", "/", "Cookie", "b=1")));
-        assertEquals(", method GET, cookie a", conditions.toString());
-    }
-
-    private static RequestHead request(String method, String target, String... fields) {
-        return new RequestHead(method, "https", "a.example", target, Fields.of(fields));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "a b", "=x", "a{"})
-    void rejectsAMalformedHeaderCondition(String text) {
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> Conditions.Header.parse(text.equals("a{") ? "a=a{" : text));
-    }
-
     @Test
     void aRouteWithConditionsHasItsOwnCopies() {
-        Conditions beta = new Conditions(List.of(), null, NamedPattern.parse("beta=a b"), null);
+        Conditions beta = Conditions.of(NamedPattern.Place.COOKIE, "beta=a b");
         Route route = route(beta, KeyNormalizer.NONE);
 
         assertEquals("https://a/p#conditional", route.pageKey("https", "a", "/p"));
@@ -155,7 +84,7 @@ final class RouteKeysTest {
 
     @Test
     void aPurgeOfAUrlNamesTheKeysOfAllRoutes() {
-        Conditions beta = new Conditions(List.of(), null, NamedPattern.parse("beta"), null);
+        Conditions beta = Conditions.of(NamedPattern.Place.COOKIE, "beta");
         KeyNormalizer shared =
                 new KeyNormalizer(List.of(Parameters.parse("utm_*")), false, "a.example");
         Site site =
@@ -163,14 +92,14 @@ final class RouteKeysTest {
                         List.of("a.example", "www.a.example"),
                         false,
                         List.of(
-                                Route.of(Glob.of("img/**"), ORIGIN),
-                                route(beta, shared),
-                                route(Conditions.NONE, shared),
-                                route(Conditions.NONE, shared)));
+                                Rule.of(Glob.of("img/**"), ORIGIN),
+                                rule(beta, shared),
+                                rule(Conditions.NONE, shared),
+                                rule(Conditions.NONE, shared)));
         Routes routes =
                 new Routes(
                         new HostMap<>(Map.of("a.example", site, "www.a.example", site)),
-                        List.of(route(beta, KeyNormalizer.NONE)),
+                        List.of(rule(beta, KeyNormalizer.NONE)),
                         List.of());
 
         assertEquals(
@@ -187,14 +116,5 @@ final class RouteKeysTest {
         List<Parameters> many = Collections.nCopies(65, Parameters.parse("a"));
 
         assertThrows(IllegalArgumentException.class, () -> new KeyNormalizer(many, false, ""));
-    }
-
-    @Test
-    void aRouteWithoutAMatchingConditionIsSkipped() {
-        Conditions post = new Conditions(List.of("POST"), null, null, null);
-        Routes routes = new Routes(List.of(route(post, KeyNormalizer.NONE)));
-
-        assertNotNull(routes.match("a", "p", request("POST", "/p")));
-        assertNull(routes.match("a", "p", request("GET", "/p")));
     }
 }

@@ -9,15 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.rules.StorePolicy;
-import java.time.Duration;
+import io.neurocache.edge.http.UrlPath;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RoutesTest {
@@ -26,20 +25,20 @@ final class RoutesTest {
             List.of(OriginAddress.parse("http://127.0.0.1:9000"));
 
     @Test
-    void theFirstRouteThatMatchesWins() {
-        Route scripts = Route.of(Glob.of("*.js"), ORIGIN);
-        Route rest = Route.of(Glob.of("**"), ORIGIN);
+    void theFirstRuleThatMatchesComesFirst() {
+        Rule scripts = Rule.of(Glob.of("*.js"), ORIGIN);
+        Rule rest = Rule.of(Glob.of("**"), ORIGIN);
         Routes routes = new Routes(List.of(scripts, rest));
 
-        assertSame(scripts, routes.match("any", "a/b.js", ANY));
-        assertSame(rest, routes.match("any", "a/b.css", ANY));
+        assertSame(scripts, first(routes, "any", "a/b.js"));
+        assertSame(rest, first(routes, "any", "a/b.css"));
     }
 
     @Test
     void aSingleHttpsOriginNeedsTls() {
-        Route plain = Route.of(Glob.of("*.js"), ORIGIN);
+        Rule plain = Rule.of(Glob.of("*.js"), ORIGIN);
         OriginAddress secure = OriginAddress.parse("https://a.example");
-        Route mixed = Route.of(Glob.of("**"), List.of(ORIGIN.getFirst(), secure));
+        Rule mixed = Rule.of(Glob.of("**"), List.of(ORIGIN.getFirst(), secure));
 
         assertFalse(Routes.NONE.usesTls());
         assertFalse(new Routes(List.of(plain)).usesTls());
@@ -48,33 +47,33 @@ final class RoutesTest {
 
     @Test
     void returnsNullWithoutAMatchingRoute() {
-        assertNull(new Routes(List.of(Route.of(Glob.of("*.js"), ORIGIN))).match("", "a.css", ANY));
-        assertNull(Routes.NONE.match("a", "b", ANY));
+        assertNull(first(new Routes(List.of(Rule.of(Glob.of("*.js"), ORIGIN))), "", "a.css"));
+        assertNull(first(Routes.NONE, "a", "b"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a.example", "A.EXAMPLE", "a.example:8080", "a.example."})
     void theHostMatchesWithoutPortAndCase(String host) {
-        Route route = forHost("A.example");
+        Rule route = forHost("A.example");
 
-        assertSame(route, new Routes(List.of(route)).match(host, "x", ANY));
+        assertSame(route, first(new Routes(List.of(route)), host, "x"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "b.example", "a.example.org", "www.a.example", ":80", "["})
     void otherHostsDoNotMatch(String host) {
-        assertNull(new Routes(List.of(forHost("a.example"))).match(host, "x", ANY));
+        assertNull(first(new Routes(List.of(forHost("a.example"))), host, "x"));
     }
 
     @Test
     void anIpv6HostMatchesWithItsBrackets() {
-        Route route = forHost("::1");
+        Rule route = forHost("::1");
 
-        assertSame(route, new Routes(List.of(route)).match("[::1]:8080", "x", ANY));
+        assertSame(route, first(new Routes(List.of(route)), "[::1]:8080", "x"));
     }
 
-    private static Route of(String path) {
-        return Route.of(Glob.of(path), ORIGIN);
+    private static Rule of(String path) {
+        return Rule.of(Glob.of(path), ORIGIN);
     }
 
     private static Routes sites(Site... sites) {
@@ -91,118 +90,35 @@ final class RoutesTest {
         Site others = new Site(List.of("*.example"), false, List.of(of("**")));
         Routes routes = sites(others, shop);
 
-        assertSame(shop.routes().getFirst(), routes.match("shop.example", "a", ANY));
-        assertSame(shop.routes().getLast(), routes.match("Shop.Example.:81", "b", ANY));
-        assertSame(shop.routes().getLast(), routes.match("[::1]:8080", "b", ANY));
-        assertSame(others.routes().getFirst(), routes.match("blog.example", "a", ANY));
+        assertSame(shop.rules().getFirst(), first(routes, "shop.example", "a"));
+        assertSame(shop.rules().getLast(), first(routes, "Shop.Example.:81", "b"));
+        assertSame(shop.rules().getLast(), first(routes, "[::1]:8080", "b"));
+        assertSame(others.rules().getFirst(), first(routes, "blog.example", "a"));
         for (String host :
                 List.of("example", "a.b.example", ".example", "", "evilshop.example.org")) {
-            assertSame(routes.list().getFirst(), routes.match(host, "a", ANY), host);
+            assertSame(routes.list().getFirst(), first(routes, host, "a"), host);
         }
         assertEquals(
                 List.of("*.example", "shop.example, ::1", "shop.example, ::1", ""),
                 routes.all().stream().map(Routes.Listed::hosts).toList());
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "session=1|true",
-                "a=b; session_id=2; c=d|true",
-                "session|true",
-                "a=session; xsession=1; =session|false",
-                "a=b;session2=|true",
-                "' ; ;'|false",
-            })
-    void aRouteMayDependOnTheNameOfACookie(String cookies, boolean matches) {
-        Conditions session = new Conditions(List.of(), null, NamedPattern.parse("session*"), null);
-        Route route = of("**").with(new RouteOptions(session, KeyNormalizer.NONE));
-        Routes routes = new Routes(List.of(route));
-
-        assertEquals(
-                matches,
-                routes.match("", "a", ANY.withFields(Fields.of("cookie", cookies))) != null);
-        assertNull(routes.match("", "a", ANY));
-    }
-
-    @Test
-    void rejectsInvalidRoutes() {
-        Duration day = Duration.ofDays(1);
-        Duration second = Duration.ofSeconds(1);
-
-        assertRejected("", List.of(), "", day, day, second, second);
-        assertRejected(
-                "", Collections.nCopies(33, ORIGIN.getFirst()), "", day, day, second, second);
-        assertRejected("a:80", ORIGIN, "", day, day, second, second);
-        assertRejected("", ORIGIN, "ping", day, day, second, second);
-        assertRejected("", ORIGIN, "/a b", day, day, second, second);
-        assertRejected("", ORIGIN, "", Duration.ofDays(366), day, second, second);
-        assertRejected("", ORIGIN, "", day, Duration.ofSeconds(-1), second, second);
-        assertRejected("", ORIGIN, "", day, day, Duration.ZERO, second);
-        assertRejected("", ORIGIN, "", day, day, second, Duration.ofHours(2));
-    }
-
     @Test
     void limitsTheNumberOfRoutes() {
-        Route route = Route.of(Glob.of("**"), ORIGIN);
+        Rule route = Rule.of(Glob.of("**"), ORIGIN);
 
         assertThrows(
                 IllegalArgumentException.class, () -> new Routes(Collections.nCopies(1001, route)));
         assertEquals(1000, new Routes(Collections.nCopies(1000, route)).list().size());
     }
 
-    private static Route forHost(String host) {
-        Duration second = Duration.ofSeconds(1);
-        return new Route(
-                Glob.of("**"),
-                host,
-                RouteOptions.NONE,
-                ORIGIN,
-                true,
-                List.of(),
-                "",
-                Route.DEFAULT_STORE_POLICY,
-                Duration.ZERO,
-                Duration.ZERO,
-                Route.WhenPartitioned.FAIL,
-                Duration.ZERO,
-                second,
-                second,
-                true);
+    private static Rule forHost(String host) {
+        return of("**").when(Conditions.ofHost(host));
     }
 
-    private static void assertRejected(
-            String host,
-            List<OriginAddress> origins,
-            String health,
-            Duration defaultTtl,
-            Duration staleIfError,
-            Duration connectTimeout,
-            Duration responseTimeout) {
-        Glob glob = Glob.of("**");
-        assertThrows(
-                IllegalArgumentException.class,
-                () ->
-                        new Route(
-                                glob,
-                                host,
-                                RouteOptions.NONE,
-                                origins,
-                                true,
-                                List.of(),
-                                health,
-                                new StorePolicy(
-                                        defaultTtl.toSeconds(),
-                                        0,
-                                        StorePolicy.SetCookie.REFUSE,
-                                        StorePolicy.SharedMaxAge.STRICT),
-                                staleIfError,
-                                Duration.ZERO,
-                                Route.WhenPartitioned.FAIL,
-                                Duration.ZERO,
-                                connectTimeout,
-                                responseTimeout,
-                                true));
+    /** Returns the first rule that applies to a request; null if it has no route. */
+    private static @Nullable Rule first(Routes routes, String host, String path) {
+        Route route = routes.match(host, UrlPath.of(path), ANY);
+        return route == null ? null : route.applied().getFirst().rule();
     }
 }

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
@@ -142,25 +143,11 @@ class FillEndIT {
     }
 
     private static Routes withTimeout(FakeOrigin origin, Duration timeout) {
-        Route usual = Route.of(Glob.of("**"), List.of(origin.address()));
+        Rule usual = Rule.of(Glob.of("**"), List.of(origin.address()));
         return new Routes(
                 List.of(
-                        new Route(
-                                usual.pattern(),
-                                usual.host(),
-                                usual.options(),
-                                usual.origins(),
-                                usual.preserveHost(),
-                                usual.purgeFrom(),
-                                usual.healthPath(),
-                                usual.storePolicy(),
-                                usual.staleIfError(),
-                                usual.staleIfUnreachable(),
-                                usual.whenPartitioned(),
-                                usual.staleWhenPartitioned(),
-                                timeout,
-                                timeout,
-                                usual.mayPrefetch())));
+                        usual.with(RouteKey.CONNECT_TIMEOUT, timeout)
+                                .with(RouteKey.RESPONSE_TIMEOUT, timeout)));
     }
 
     @Test

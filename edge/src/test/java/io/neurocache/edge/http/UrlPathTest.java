@@ -43,7 +43,7 @@ class UrlPathTest {
     @CsvSource({
         "admin/x, admin/x",
         "%61dmin/x, admin/x",
-        "//admin///x, /admin/x",
+        "//admin///x, admin/x",
         "admin%2fx, admin/x",
         "caf%C3%A9/%20, café/' '",
         "100%, 100%",
@@ -51,6 +51,6 @@ class UrlPathTest {
         "%zz, %zz"
     })
     void patternsSeeDecodedPaths(String path, String expected) {
-        assertEquals(expected.replace("'", ""), UrlPath.forMatching(path));
+        assertEquals(expected.replace("'", ""), UrlPath.of(path).literal());
     }
 }

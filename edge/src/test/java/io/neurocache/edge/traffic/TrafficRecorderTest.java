@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.http.Fields;
@@ -25,9 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TrafficRecorderTest {
     private final TrafficRecorder recorder = new TrafficRecorder(ResponseListener.NONE);
 
-    private static Route route(String pattern) {
-        return Route.of(
-                Glob.of(pattern), List.of(OriginAddress.parse("http://origin.example.com")));
+    private static Rule route(String pattern) {
+        return Rule.of(Glob.of(pattern), List.of(OriginAddress.parse("http://origin.example.com")));
     }
 
     private RouteTraffic sum() {
@@ -71,12 +70,13 @@ class TrafficRecorderTest {
     @Test
     void routesHaveTheirOwnNumbersThatSurviveAReload() {
         Routes first = recorder.register(new Routes(List.of(route("*.js"), route("**"))));
-        first.list()
+        first.all()
                 .forEach(each ->
-                        recorder.responseEnded(EndedResponse.of(ResponseOutcome.HIT, 200, each)));
+                        recorder.responseEnded(
+                                EndedResponse.of(ResponseOutcome.HIT, 200, each.route())));
         Routes second = recorder.register(new Routes(List.of(route("**"))));
         recorder.responseEnded(
-                EndedResponse.of(ResponseOutcome.MISS, 200, second.list().getFirst()));
+                EndedResponse.of(ResponseOutcome.MISS, 200, second.all().getFirst().route()));
         List<String> numbers = new ArrayList<>();
         for (TrafficRecorder.Total each : recorder.routes()) {
             numbers.add(each.name() + " " + each.traffic().requests());
@@ -87,14 +87,15 @@ class TrafficRecorderTest {
 
     @Test
     void tooManyRoutesShareTheirNumbers() {
-        List<Route> many =
+        List<Rule> many =
                 IntStream.range(0, TrafficRecorder.MAX_ROUTES + 5)
                         .mapToObj(i -> route("r" + i + "/**"))
                         .toList();
         recorder.register(new Routes(many))
-                .list()
+                .all()
                 .forEach(each ->
-                        recorder.responseEnded(EndedResponse.of(ResponseOutcome.HIT, 200, each)));
+                        recorder.responseEnded(
+                                EndedResponse.of(ResponseOutcome.HIT, 200, each.route())));
         assertEquals(TrafficRecorder.MAX_ROUTES + 1, recorder.routes().size());
         TrafficRecorder.Total shared = recorder.routes().getFirst();
         assertEquals(TrafficRecorder.OTHER, shared.name());

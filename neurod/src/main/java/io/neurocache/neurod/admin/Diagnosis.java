@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.StoredCopy;
 import io.neurocache.edge.explain.UrlReport;
@@ -118,8 +118,8 @@ record Diagnosis(
     static Diagnosis of(UrlReport report, long now) {
         StoredCopy copy = report.copy();
         Route route = report.route();
-        if (route != null && route.options().redirect() != null) {
-            return redirected(route.options().redirect());
+        if (route != null && route.redirect() != null) {
+            return redirected(route.redirect());
         }
         if (route != null && !route.isCached()) {
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
@@ -130,7 +130,7 @@ record Diagnosis(
         return NotStored.explain(report);
     }
 
-    private static Diagnosis redirected(RouteOptions.Redirect redirect) {
+    private static Diagnosis redirected(Redirect redirect) {
         return new Diagnosis(
                 Verdict.NOT_CACHED,
                 "redirect",

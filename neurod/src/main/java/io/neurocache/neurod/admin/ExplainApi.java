@@ -180,7 +180,12 @@ final class ExplainApi {
                         .number("line", explanation.line())
                         .texts(
                                 "origins",
-                                route.origins().stream().map(OriginAddress::toString).toList()));
+                                route.origins().stream().map(OriginAddress::toString).toList())
+                        .objects(
+                                "rules",
+                                route.applied().stream()
+                                        .map(each -> OriginsJson.rule(each.rule(), each.keys()))
+                                        .toList()));
     }
 
     private static void addOrigin(JsonFields json, UrlReport report) {

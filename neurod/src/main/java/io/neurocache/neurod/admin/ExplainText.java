@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
@@ -27,6 +26,7 @@ final class ExplainText {
         lines.addAll(wrapped(diagnosis.text()));
         lines.add("");
         lines.add("  route       " + route(explanation));
+        lines.addAll(rules(explanation.route()));
         lines.add("  origin      " + origin(explanation));
         if (diagnosis.verdict() != Diagnosis.Verdict.UNKNOWN) {
             lines.add("  decided by  " + decidedBy(explanation));
@@ -57,12 +57,24 @@ final class ExplainText {
         }
         String where =
                 explanation.line() == 0 ? "" : ", " + explanation.file() + ":" + explanation.line();
-        return route.pattern().pattern()
+        return route.pattern()
                 + where
-                + ", "
                 + route.origins().stream()
-                        .map(OriginAddress::toString)
-                        .collect(Collectors.joining(", "));
+                        .map(origin -> ", " + origin)
+                        .collect(Collectors.joining());
+    }
+
+    /** Lists the rules that apply, each with those of its keys that count. */
+    private static List<String> rules(@Nullable Route route) {
+        List<String> lines = new ArrayList<>();
+        for (Route.Applied each : route == null ? List.<Route.Applied>of() : route.applied()) {
+            int line = each.rule().source().line();
+            lines.add(
+                    (lines.isEmpty() ? "  rules       " : "              ")
+                            + (line == 0 ? "" : "line " + line + ", ")
+                            + each.rule().describe(each.keys()));
+        }
+        return lines;
     }
 
     private static String origin(Explanation explanation) {

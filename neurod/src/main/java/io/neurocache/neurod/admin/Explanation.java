@@ -45,9 +45,7 @@ record Explanation(
             Set<Integer> edges,
             Set<Integer> reported,
             long now) {
-        // The routes of the file, because the edge may have changed its own copies.
-        String path = Route.pathOf(report.request().target());
-        Route route = origins.routes().match(report.request().authority(), path, report.request());
+        Route route = report.route();
         Set<Integer> holders = new TreeSet<>(reported);
         if (report.copy() == null) {
             holders.remove(node);
@@ -60,8 +58,8 @@ record Explanation(
                 report,
                 Diagnosis.of(report, now),
                 route,
-                origins.lines().file(),
-                route == null ? 0 : origins.lines().of(route),
+                origins.file(),
+                route == null ? 0 : route.line(),
                 node,
                 all,
                 holders,

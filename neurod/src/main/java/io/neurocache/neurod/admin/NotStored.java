@@ -6,6 +6,7 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.UrlReport;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Decider;
@@ -158,7 +159,7 @@ final class NotStored {
                 "Leave it if the page is personal, such as a cart. If all visitors get the same,"
                         + " stop setting the cookie there, or let the edge drop it:";
         Route route = report.route();
-        String path = Route.pathOf(report.request().target());
+        String path = UrlPath.of(report.request().target()).literal();
         if (route == null
                 || !route.pattern().pattern().equals("**")
                 || !path.matches("[\\w./%~-]*")) {
@@ -246,8 +247,8 @@ final class NotStored {
 
     private static Diagnosis neverRequested(UrlReport report) {
         Route route = report.route();
-        if (route != null && route.options().access().isRestricted()) {
-            return restricted(route.options().access());
+        if (route != null && route.access().isRestricted()) {
+            return restricted(route.access());
         }
         return new Diagnosis(
                 Verdict.UNKNOWN,

@@ -1,10 +1,11 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.neurod.json.JsonFields;
+import java.util.List;
 
 /** Renders routes for {@code /admin/origins}. Stateless; safe from any thread. */
 final class OriginsJson {
@@ -16,26 +17,24 @@ final class OriginsJson {
                 .bytes();
     }
 
+    /** Renders a rule, with the origins that its requests have. */
     private static JsonFields route(Routes.Listed listed) {
-        Route route = listed.route();
-        JsonFields fields =
-                new JsonFields()
-                        .text("pattern", route.pattern().pattern())
-                        .text("host", listed.hosts())
-                        .text(
-                                "conditions",
-                                route.options().conditions().toString().replaceFirst(", ", ""))
-                        .texts(
-                                "origins",
-                                route.origins().stream().map(OriginAddress::toString).toList())
-                        .truth("preserve_host", route.preserveHost())
-                        .text("health", route.healthPath());
-        long defaultTtl = route.storePolicy().ttlSeconds();
-        if (defaultTtl != StorePolicy.ESTIMATED) {
-            fields.number("default_ttl_s", defaultTtl);
-        }
-        return fields.number("stale_if_error_s", route.staleIfError().toSeconds())
-                .number("stale_if_unreachable_s", route.staleIfUnreachable().toSeconds())
-                .text("when_partitioned", route.whenPartitioned().text());
+        return rule(listed.rule(), listed.rule().keys())
+                .text("host", listed.hosts())
+                .texts(
+                        "origins",
+                        listed.route().origins().stream().map(OriginAddress::toString).toList());
+    }
+
+    /** Renders a rule with some of its keys, without secrets. */
+    static JsonFields rule(Rule rule, List<RouteKey<?>> keys) {
+        JsonFields values = new JsonFields();
+        keys.forEach(key -> values.text(key.name(), rule.show(key)));
+        return new JsonFields()
+                .text("pattern", rule.pattern().pattern())
+                .text("conditions", rule.conditions().toString())
+                .number("line", rule.source().line())
+                .text("preset", rule.source().preset())
+                .object("keys", values);
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.edge.config.Limit;
+import io.neurocache.edge.config.Units;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
+import io.neurocache.edge.config.Units;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,9 +73,12 @@ final class ListenersReader {
         HostPort address =
                 mapping.scalar(scheme == Scheme.HTTP ? "http" : "https", ListenersReader::address);
         Integer publicPort = mapping.scalar("public-port", ListenersReader::port);
-        Boolean http3 = mapping.scalar("http3", RouteReader::onOrOff);
+        Boolean http3 = mapping.scalar("http3", Units::parseOnOrOff);
         List<AddressRange> proxies =
-                RouteReader.addresses(mapping, "proxy-protocol", Listener.MAX_PROXIES);
+                mapping.atMost(
+                        "proxy-protocol",
+                        Listener.MAX_PROXIES,
+                        mapping.strings("proxy-protocol", AddressRange::parse));
         if (http3 != null && http3 && (!proxies.isEmpty() || scheme == Scheme.HTTP)) {
             mapping.addAtKey("http3", "http3 needs https without proxy-protocol");
         }

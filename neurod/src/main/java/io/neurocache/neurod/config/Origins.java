@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * @param clientAuthorities the files with the authorities of clients, for the hosts whose clients
  *     need a certificate
  * @param acme how other hosts get theirs; null for the development authority
- * @param lines where the routes are defined
+ * @param file its path; empty if there is none
  */
 public record Origins(
         Routes routes,
@@ -41,7 +41,7 @@ public record Origins(
         HostMap<CertificateSource.Files> certificates,
         HostMap<Path> clientAuthorities,
         @Nullable Acme acme,
-        RouteLines lines) {
+        String file) {
     /** No routes: only objects from PUT requests are served. */
     public static final Origins NONE =
             new Origins(
@@ -50,7 +50,7 @@ public record Origins(
                     new HostMap<>(Map.of()),
                     new HostMap<>(Map.of()),
                     null,
-                    RouteLines.NONE);
+                    "");
 
     public Origins {
         listeners = List.copyOf(listeners);

@@ -1,18 +1,15 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Parses origins.yaml: the sites, their listeners, and routes for requests that belong to no site.
@@ -23,24 +20,19 @@ public final class OriginsFile {
     private static final List<String> FILE_KEYS =
             List.of("sites", "listen", "origins", "trusted-proxies", "acme");
 
-    private static final List<String> ROUTE_KEYS =
-            RouteReader.with(
-                    RouteReader.with(RouteReader.KEYS, "pattern", "host", "preset"),
-                    RouteOptionsReader.CONDITION_KEYS.toArray(String[]::new));
-
     /** Stands for the file that all nodes of a cluster use, which is in no directory. */
     static final Path SHARED = Path.of("origins.yaml of all nodes");
 
     private final Path file;
     private final String name;
     private final ConfigErrors configErrors;
-    private final RouteLines lines;
+    private final RuleReader rules;
 
     private OriginsFile(Path file, ConfigErrors configErrors) {
         this.file = file;
         this.name = file.toString();
         this.configErrors = configErrors;
-        this.lines = new RouteLines(name);
+        this.rules = new RuleReader(name, configErrors);
     }
 
     /**
@@ -86,7 +78,7 @@ public final class OriginsFile {
         if (!mapping.has("sites") && !mapping.has("origins")) {
             mapping.addAtStart("missing key \"sites\" or \"origins\"");
         }
-        SitesReader sites = new SitesReader(file, configErrors, lines);
+        SitesReader sites = new SitesReader(file, configErrors, rules);
         sites.read(mapping);
         List<Listener> listeners = new ListenersReader(name, configErrors).read(mapping);
         Acme acme =
@@ -97,9 +89,18 @@ public final class OriginsFile {
                         sites.sites(),
                         sites.certificates(),
                         listeners);
-        List<Route> routes = routes(mapping);
+        int before = configErrors.count();
+        List<Rule> routes =
+                rules.list(
+                        mapping, "origins", RuleReader.routeKeys("pattern", "preset"), this::route);
+        if (configErrors.count() == before) {
+            rules.checkEffects(routes);
+        }
         List<AddressRange> trustedProxies =
-                RouteReader.addresses(mapping, "trusted-proxies", Routes.MAX_TRUSTED_PROXIES);
+                mapping.atMost(
+                        "trusted-proxies",
+                        Routes.MAX_TRUSTED_PROXIES,
+                        mapping.strings("trusted-proxies", AddressRange::parse));
         try {
             return new Origins(
                     new Routes(sites.sites(), routes, trustedProxies),
@@ -107,65 +108,28 @@ public final class OriginsFile {
                     sites.certificates(),
                     sites.clientAuthorities(),
                     acme,
-                    lines);
+                    name);
         } catch (IllegalArgumentException e) {
             mapping.addAtStart(String.valueOf(e.getMessage()));
             return Origins.NONE;
         }
     }
 
-    private List<Route> routes(YamlMapping mapping) {
-        List<Route> routes = new ArrayList<>();
-        Node list = mapping.node("origins");
-        if (list instanceof SequenceNode sequence) {
-            for (Node item : sequence.getValue()) {
-                routes.addAll(route(item));
-            }
-        } else if (list != null) {
-            mapping.addAtValue(
-                    "origins",
-                    "origins must be a list of routes, not " + YamlMapping.describe(list));
-        }
-        lines.checkOrder(routes, configErrors);
-        return routes;
-    }
-
-    /** Returns a route and, before it, those of its preset. */
-    private List<Route> route(Node node) {
+    /** Returns the rules of a route and of its preset; none if there are errors. */
+    private List<Rule> route(YamlMapping mapping) {
         int before = configErrors.count();
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "a route", ROUTE_KEYS);
-        if (mapping == null) {
-            return List.of();
-        }
         mapping.require("pattern");
-        if (!mapping.has("redirect")) {
-            mapping.require("origin");
-        }
-        Glob pattern = mapping.string("pattern", RouteReader::pattern);
-        String host = mapping.string("host", OriginsFile::host);
+        Rule rule = rules.route(mapping, "pattern", new Rule.Source(mapping.line(), "", false));
         Preset preset = mapping.string("preset", Preset::parse);
-        if (preset != null && pattern != null && !pattern.equals(RouteReader.DEFAULTS.pattern())) {
+        if (preset != null && !rule.pattern().equals(RuleReader.EVERYTHING)) {
             mapping.addAtValue("preset", "preset has rules for all paths; use pattern \"**\"");
         }
-        Route route =
-                RouteReader.read(
-                        mapping,
-                        pattern == null ? RouteReader.DEFAULTS.pattern() : pattern,
-                        host == null ? "" : host,
-                        RouteOptionsReader.conditions(mapping),
-                        preset == null
-                                ? RouteReader.DEFAULTS
-                                : preset.defaults(RouteReader.DEFAULTS, configErrors));
-        if (configErrors.count() != before || route == null) {
+        if (configErrors.count() != before) {
             return List.of();
         }
-        List<Route> routes = new ArrayList<>();
-        if (preset != null) {
-            routes.addAll(preset.routes(route, configErrors));
-        }
-        routes.add(route);
-        routes.forEach(each -> lines.add(each, mapping.line("pattern")));
-        return routes;
+        return preset == null
+                ? List.of(rule)
+                : preset.around(rule, mapping.line("preset"), configErrors);
     }
 
     /**

@@ -1,15 +1,14 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.Rule;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Settings and routes for sites that run a well-known application, in the language of origins.yaml.
@@ -58,7 +57,6 @@ enum Preset {
             routes:
               - { path: "{admin,user}{,/**}", cache: off }
               - { cookie: "{SESS*,SSESS*,NO_CACHE}", cache: off }
-              - { path: "**", request-headers: { Cookie: "" } }
             """),
 
     /** Next.js states lifetimes. Editors in draft mode get their own pages. */
@@ -94,39 +92,26 @@ enum Preset {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the defaults for a site or route that uses this preset. */
-    Route defaults(Route base, ConfigErrors configErrors) {
-        Route route =
-                RouteReader.read(mapping(configErrors), base.pattern(), "", Conditions.NONE, base);
-        return Objects.requireNonNull(route);
-    }
-
     /**
-     * Returns the routes that come before the one for all other requests.
+     * Returns the routes of this preset, the rule that asks for it, and the keys of this preset.
+     * All have the conditions of that rule.
      *
-     * @param all that route
+     * @param line where it asks for the preset
      */
-    List<Route> routes(Route all, ConfigErrors configErrors) {
-        return mapping(configErrors).node("routes") instanceof SequenceNode list
-                ? routes(list, all, configErrors)
-                : List.of();
-    }
-
-    private List<Route> routes(SequenceNode list, Route all, ConfigErrors configErrors) {
-        return list.getValue().stream()
-                .map(node -> SitesReader.route(file(), configErrors, node, all))
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    private YamlMapping mapping(ConfigErrors configErrors) {
-        Node node = YamlFile.parse(Path.of(file()), TRACKING + yaml, configErrors);
-        return Objects.requireNonNull(
-                YamlMapping.of(
-                        file(), configErrors, Objects.requireNonNull(node), file(), List.of()));
-    }
-
-    private String file() {
-        return "preset " + text();
+    List<Rule> around(Rule rule, int line, ConfigErrors configErrors) {
+        String file = "preset " + text();
+        Node node =
+                Objects.requireNonNull(
+                        YamlFile.parse(Path.of(file), TRACKING + yaml, configErrors));
+        YamlMapping mapping =
+                Objects.requireNonNull(YamlMapping.of(file, configErrors, node, file, List.of()));
+        RuleReader reader = new RuleReader(file, configErrors);
+        Rule.Source source = new Rule.Source(line, text(), false);
+        List<Rule> rules = new ArrayList<>();
+        reader.routes(mapping, _ -> source)
+                .forEach(route -> rules.add(route.when(rule.conditions())));
+        rules.add(rule);
+        rules.add(reader.read(mapping, new Rule(rule.pattern(), rule.conditions(), source)));
+        return rules;
     }
 }

@@ -3,7 +3,9 @@ package io.neurocache.neurod.config;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.raft.auth.SecurityFiles;
 import java.nio.file.Path;
@@ -119,7 +121,13 @@ public record Settings(
                 + (routes.isEmpty()
                         ? "add one to origins.yaml, with \"price: 0.09\" (per GB)"
                         : "add \"price: 0.09\" (per GB) to the one in line "
-                                + origins.lines().of(routes.getFirst().route()));
+                                + routes.stream()
+                                        .map(Routes.Listed::rule)
+                                        .filter(rule -> rule.has(RouteKey.ORIGIN))
+                                        .findFirst()
+                                        .orElse(routes.getFirst().rule())
+                                        .source()
+                                        .line());
     }
 
     /**

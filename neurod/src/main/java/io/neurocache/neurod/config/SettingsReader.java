@@ -3,6 +3,7 @@ package io.neurocache.neurod.config;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.neurod.config.Arguments.RawValue;
 import io.neurocache.predict.eviction.PolicyKind;

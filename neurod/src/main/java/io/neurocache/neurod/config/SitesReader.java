@@ -1,18 +1,16 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.HostMap;
-import io.neurocache.edge.config.KeyNormalizer;
 import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,40 +27,26 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  * <p>Confined to the thread that reads the configuration.
  */
 final class SitesReader {
-    private static final Glob EVERYTHING = Glob.of("**");
     private static final String WILDCARD = "*.";
 
     private static final List<String> SITE_KEYS =
-            RouteReader.with(
-                    RouteReader.KEYS,
-                    "hosts",
-                    "share-hosts",
-                    "preset",
-                    "http",
-                    "cert",
-                    "key",
-                    "client-ca",
-                    "routes");
-
-    private static final List<String> ROUTE_KEYS =
-            RouteReader.with(
-                    RouteReader.with(RouteReader.KEYS, "path", "host"),
-                    RouteOptionsReader.CONDITION_KEYS.toArray(String[]::new));
+            RuleReader.keys(
+                    "hosts", "share-hosts", "preset", "http", "cert", "key", "client-ca", "routes");
 
     private final Path file;
     private final String name;
     private final ConfigErrors configErrors;
-    private final RouteLines lines;
+    private final RuleReader reader;
     private final Map<String, Site> sites = new LinkedHashMap<>();
     private final Map<String, CertificateSource.Files> certificates = new LinkedHashMap<>();
     private final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
     private final Map<String, Integer> lineOfHost = new HashMap<>();
 
-    SitesReader(Path file, ConfigErrors configErrors, RouteLines lines) {
+    SitesReader(Path file, ConfigErrors configErrors, RuleReader reader) {
         this.file = file;
         this.name = file.toString();
         this.configErrors = configErrors;
-        this.lines = lines;
+        this.reader = reader;
     }
 
     /** Returns the valid sites by host. */
@@ -98,13 +82,15 @@ final class SitesReader {
             return;
         }
         for (String key : mapping.names()) {
-            List<OriginAddress> origins = RouteReader.origins(mapping, key);
+            List<OriginAddress> origins =
+                    mapping.atMost(
+                            key, RouteKey.MAX_ORIGINS, mapping.strings(key, OriginAddress::parse));
             try {
                 String host = host(key);
-                if (!origins.isEmpty() && origins.size() <= Route.MAX_ORIGINS) {
-                    Route route = Route.ofSite(EVERYTHING, origins);
-                    lines.add(route, mapping.line(key));
-                    add(mapping, key, new Site(List.of(host), false, List.of(route)));
+                if (!origins.isEmpty()) {
+                    Rule rule =
+                            defaults(mapping.line(key)).with(RouteKey.ORIGIN, List.copyOf(origins));
+                    add(mapping, key, new Site(List.of(host), false, List.of(rule)));
                 }
             } catch (IllegalArgumentException e) {
                 mapping.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + e.getMessage());
@@ -127,30 +113,16 @@ final class SitesReader {
         CertificateSource.Files files = certificate(mapping, hosts);
         Preset preset = mapping.string("preset", Preset::parse);
         Path clientAuthority = clientAuthority(mapping, servesHttp != null && servesHttp);
-        Route everything =
-                RouteReader.read(
-                        mapping,
-                        EVERYTHING,
-                        "",
-                        Conditions.NONE,
-                        preset == null
-                                ? defaults(mapping, hosts)
-                                : preset.defaults(defaults(mapping, hosts), configErrors));
-        List<Route> routes =
-                routes(mapping, everything == null ? RouteReader.SITE_DEFAULTS : everything);
-        if (mapping.has("redirect") && mapping.has("routes")) {
-            // Routes do not inherit the redirect, so they need a server.
-            mapping.require("origin");
-        }
-        if (configErrors.count() == before && everything != null) {
-            if (preset != null) {
-                List<Route> ofPreset = preset.routes(everything, configErrors);
-                ofPreset.forEach(route -> lines.add(route, mapping.line("preset")));
-                routes.addAll(ofPreset);
-            }
-            lines.checkOrder(routes, configErrors);
-            routes.add(everything);
-            lines.add(everything, mapping.line("hosts"));
+        Rule own =
+                sharingHosts(mapping, hosts, reader.read(mapping, defaults(mapping.line("hosts"))));
+        List<Rule> routes =
+                reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
+        if (configErrors.count() == before) {
+            routes.addAll(
+                    preset == null
+                            ? List.of(own)
+                            : preset.around(own, mapping.line("preset"), configErrors));
+            reader.checkEffects(routes);
             add(
                     mapping,
                     "hosts",
@@ -168,11 +140,17 @@ final class SitesReader {
         }
     }
 
-    /** Returns the defaults of a site, in which its hosts may share their pages. */
-    private static Route defaults(YamlMapping site, List<String> hosts) {
-        Boolean areShared = site.scalar("share-hosts", RouteReader::onOrOff);
+    /** Returns the rule of a site that sets no keys. */
+    private static Rule defaults(int line) {
+        return new Rule(RuleReader.EVERYTHING, Conditions.NONE, new Rule.Source(line, "", true))
+                .with(RouteKey.COMPRESS, true);
+    }
+
+    /** Returns the rule of a site, with the host whose pages all hosts share if it says so. */
+    private static Rule sharingHosts(YamlMapping site, List<String> hosts, Rule rule) {
+        Boolean areShared = site.scalar("share-hosts", Units::parseOnOrOff);
         if (areShared == null || !areShared || hosts.isEmpty()) {
-            return RouteReader.SITE_DEFAULTS;
+            return rule;
         }
         String host = hosts.getFirst();
         if (host.startsWith(WILDCARD)) {
@@ -181,8 +159,7 @@ final class SitesReader {
                     "share-hosts requests pages from the origin with the first host, which must"
                             + " not be a wildcard");
         }
-        KeyNormalizer shared = new KeyNormalizer(List.of(), false, host);
-        return RouteReader.SITE_DEFAULTS.with(new RouteOptions(Conditions.NONE, shared));
+        return rule.with(RouteKey.SHARE_HOSTS, host);
     }
 
     /**
@@ -244,57 +221,6 @@ final class SitesReader {
 
     private Path path(String text) {
         return OriginsFile.path(file, text);
-    }
-
-    private List<Route> routes(YamlMapping site, Route base) {
-        List<Route> routes = new ArrayList<>();
-        Node node = site.node("routes");
-        if (node instanceof SequenceNode sequence) {
-            for (Node item : sequence.getValue()) {
-                Route route = route(name, configErrors, item, base);
-                if (route != null) {
-                    routes.add(route);
-                    lines.add(route, item.getStartMark().getLine() + 1);
-                }
-            }
-        } else if (node != null) {
-            site.addAtValue(
-                    "routes", "routes must be a list of routes, not " + YamlMapping.describe(node));
-        }
-        return routes;
-    }
-
-    /**
-     * Reads a route of a site.
-     *
-     * @param name of the file, for errors
-     * @param base has the values of missing keys
-     * @return null if there are errors
-     */
-    static @Nullable Route route(String name, ConfigErrors configErrors, Node node, Route base) {
-        int before = configErrors.count();
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "a route", ROUTE_KEYS);
-        if (mapping == null) {
-            return null;
-        }
-        Glob path = mapping.string("path", RouteReader::pattern);
-        String host = mapping.string("host", OriginsFile::host);
-        Conditions conditions = RouteOptionsReader.conditions(mapping);
-        if (!mapping.has("path")
-                && !mapping.has("host")
-                && RouteOptionsReader.CONDITION_KEYS.stream().noneMatch(mapping::has)) {
-            mapping.addAtStart(
-                    "a route needs a condition, such as a path or a cookie; settings for all go to"
-                            + " the site");
-        }
-        Route route =
-                RouteReader.read(
-                        mapping,
-                        path == null ? EVERYTHING : path,
-                        host == null ? base.host() : host,
-                        conditions,
-                        base);
-        return configErrors.count() == before ? route : null;
     }
 
     private void add(YamlMapping mapping, String key, Site site) {

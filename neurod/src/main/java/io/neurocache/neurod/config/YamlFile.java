@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.edge.config.Units;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;

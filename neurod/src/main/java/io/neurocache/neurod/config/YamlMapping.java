@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.config.Mapping;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +23,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  *
  * <p>Confined to the thread that reads the configuration.
  */
-final class YamlMapping {
+final class YamlMapping implements Mapping {
     private final String file;
     private final ConfigErrors configErrors;
     private final Node mapping;
@@ -80,8 +81,8 @@ final class YamlMapping {
         }
     }
 
-    /** Returns the keys in file order. */
-    List<String> names() {
+    @Override
+    public List<String> names() {
         return List.copyOf(values.keySet());
     }
 
@@ -98,18 +99,13 @@ final class YamlMapping {
         return values.get(key) instanceof ScalarNode scalar && scalar.getValue().equals(text);
     }
 
-    /** Returns whether a value is a mapping. */
-    boolean isMapping(String key) {
+    @Override
+    public boolean isMapping(String key) {
         return values.get(key) instanceof MappingNode;
     }
 
-    /** Reads a nested mapping with any keys; null if it is missing or something else. */
-    @Nullable YamlMapping mapping(String key) {
-        return mapping(key, List.of());
-    }
-
-    /** Reads a nested mapping with these keys; null if it is missing or something else. */
-    @Nullable YamlMapping mapping(String key, Collection<String> known) {
+    @Override
+    public @Nullable YamlMapping mapping(String key, Collection<String> known) {
         Node node = values.get(key);
         return node == null ? null : of(file, configErrors, node, key, known);
     }
@@ -119,14 +115,19 @@ final class YamlMapping {
         return keys.getOrDefault(key, mapping).getStartMark().getLine() + 1;
     }
 
-    /** Adds an error at a key. */
-    void addAtKey(String key, String message) {
+    @Override
+    public void addAtKey(String key, String message) {
         addAt(keys.getOrDefault(key, mapping), message);
     }
 
-    /** Adds an error at a value. */
-    void addAtValue(String key, String message) {
+    @Override
+    public void addAtValue(String key, String message) {
         addAt(values.getOrDefault(key, mapping), message);
+    }
+
+    /** Returns the 1-based line at which the mapping starts. */
+    int line() {
+        return mapping.getStartMark().getLine() + 1;
     }
 
     /** Adds an error at the start of the mapping. */
@@ -146,8 +147,8 @@ final class YamlMapping {
         return configErrors.count();
     }
 
-    /** Parses a string. The parser's IllegalArgumentException becomes an error. */
-    <T> @Nullable T string(String key, Function<String, T> parser) {
+    @Override
+    public <T> @Nullable T string(String key, Function<String, T> parser) {
         Node node = values.get(key);
         if (node == null || !isString(key, node)) {
             return null;
@@ -155,13 +156,13 @@ final class YamlMapping {
         return parsed(key, node, parser);
     }
 
-    /** Parses a string or a list of strings. */
-    <T> List<T> strings(String key, Function<String, T> parser) {
+    @Override
+    public <T> List<T> strings(String key, Function<String, T> parser) {
         return list(key, parser, this::isString);
     }
 
-    /** Parses a value of any scalar type, or a list of such values. */
-    <T> List<T> scalars(String key, Function<String, T> parser) {
+    @Override
+    public <T> List<T> scalars(String key, Function<String, T> parser) {
         return list(key, parser, this::isScalar);
     }
 
@@ -186,8 +187,8 @@ final class YamlMapping {
         return parsed;
     }
 
-    /** Parses a value of any scalar type, such as {@code 10} or {@code 30s}. */
-    <T> @Nullable T scalar(String key, Function<String, T> parser) {
+    @Override
+    public <T> @Nullable T scalar(String key, Function<String, T> parser) {
         Node node = values.get(key);
         return node == null || !isScalar(key, node) ? null : parsed(key, node, parser);
     }

@@ -150,7 +150,8 @@ final class TrafficMetrics {
         Map<OriginAddress, Set<String>> names = new LinkedHashMap<>();
         for (Routes.Listed listed : edge.routes().all()) {
             for (OriginAddress address : listed.route().origins()) {
-                names.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(listed.name());
+                names.computeIfAbsent(address, _ -> new LinkedHashSet<>())
+                        .add(listed.route().name());
             }
         }
         return names;

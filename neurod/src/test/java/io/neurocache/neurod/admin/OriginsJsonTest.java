@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,17 +19,16 @@ class OriginsJsonTest {
         Routes routes =
                 new Routes(
                         List.of(
-                                Route.of(Glob.of("img/**"), List.of(one, two)),
-                                Route.of(Glob.of("**"), List.of(two))));
+                                Rule.of(Glob.of("img/**"), List.of(one, two)),
+                                Rule.of(Glob.of("**"), List.of(two))));
         String json = new String(OriginsJson.render(routes), UTF_8);
         assertTrue(
                 json.startsWith(
-                        "{\"routes\":[{\"pattern\":\"img/**\",\"host\":\"\",\"conditions\":\"\","
-                                + "\"origins\":[\""
-                                + one
-                                + "\",\""
-                                + two
-                                + "\"],"),
+                        """
+                        {"routes":[{"pattern":"img/**","conditions":"","line":0,"preset":"",\
+                        "keys":{"origin":"%1$s, %2$s"},"host":"","origins":["%1$s","%2$s"]}\
+                        """
+                                .formatted(one, two)),
                 json);
         assertTrue(json.contains("},{\"pattern\":\"**\","), json);
         assertEquals("{\"routes\":[]}", new String(OriginsJson.render(Routes.NONE), UTF_8));

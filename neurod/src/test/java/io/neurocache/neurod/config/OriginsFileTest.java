@@ -5,15 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.KeyNormalizer;
-import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.rules.StorePolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,18 +54,16 @@ final class OriginsFileTest {
                         """);
 
         assertEquals(3, routes.list().size());
-        Route images = routes.list().get(1);
+        Route images = routes.all().get(1).route();
         assertEquals(Glob.of("img/**"), images.pattern());
         assertEquals(
                 List.of(
                         new OriginAddress(true, "a.example", 443),
                         new OriginAddress(true, "b.example", 443)),
                 images.origins());
-        assertEquals("/ping", images.healthPath());
+        assertEquals("/ping", images.get(RouteKey.HEALTH));
         assertEquals(600, images.storePolicy().ttlSeconds());
-        assertEquals(
-                Route.of(Glob.of("**"), List.of(OriginAddress.parse("http://127.0.0.1:9000"))),
-                routes.list().getLast());
+        assertEquals("**: origin http://127.0.0.1:9000", describe(routes.list().getLast()));
     }
 
     @ParameterizedTest
@@ -109,43 +104,32 @@ final class OriginsFileTest {
                         """);
 
         assertEquals(
-                new Route(
-                        Glob.of("**"),
-                        "shop.example",
-                        new RouteOptions(
-                                new Conditions(
-                                        List.of("POST", "PUT"),
-                                        Conditions.Header.parse("User-Agent=*[bB]ot*"),
-                                        NamedPattern.parse("session*"),
-                                        NamedPattern.parse("v=2")),
-                                new KeyNormalizer(
-                                        List.of(
-                                                KeyNormalizer.Parameters.parse("*"),
-                                                KeyNormalizer.Parameters.parse("!page")),
-                                        true,
-                                        "")),
-                        List.of(new OriginAddress(false, "::1", 9000)),
-                        false,
-                        List.of(AddressRange.parse("10.0.0.0/8"), AddressRange.parse("::1")),
-                        "",
-                        new StorePolicy(
-                                0,
-                                60_000,
-                                StorePolicy.SetCookie.STRIP,
-                                StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES),
-                        Duration.ofDays(1),
-                        Duration.ofDays(2),
-                        Route.WhenPartitioned.SERVE_STALE,
-                        Duration.ofMinutes(5),
-                        Duration.ofMillis(500),
-                        Duration.ofMinutes(1),
-                        false),
-                routes.list().getFirst());
+                "**, host shop.example, method POST PUT, header User-Agent=***, cookie session*,"
+                    + " query v=***: ignore-query *, !page; sort-query on; origin"
+                    + " http://[::1]:9000; preserve-host off; purge-from 10.0.0.0/8,"
+                    + " 0:0:0:0:0:0:0:1/128; default-ttl 0s; error-ttl 1m; set-cookie strip;"
+                    + " stale-if-error 1d; stale-if-unreachable 2d; when-partitioned serve-stale;"
+                    + " stale-when-partitioned 5m; connect-timeout 500ms; response-timeout 1m;"
+                    + " prefetch off",
+                describe(routes.list().getFirst()));
+        Route route = routes.all().getFirst().route();
+        assertEquals(
+                new StorePolicy(
+                        0,
+                        60_000,
+                        StorePolicy.SetCookie.STRIP,
+                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES),
+                route.storePolicy());
+        assertEquals(Duration.ofMinutes(1), route.originRules().headTimeout());
+    }
+
+    private static String describe(Rule rule) {
+        return rule.describe(rule.keys());
     }
 
     @Test
     void acceptsAnEmptyList() throws Exception {
-        assertEquals(Routes.NONE, read("origins: []\n"));
+        assertEquals(List.of(), read("origins: []\n").all());
     }
 
     @Test
@@ -167,7 +151,6 @@ final class OriginsFileTest {
         assertEquals(
                 List.of(
                         "origins.yaml:3:5: unknown key \"orign\" (did you mean \"origin\"?)",
-                        "origins.yaml:2:5: missing key \"origin\"",
                         "origins.yaml:4:14: pattern \"a{b\": { is not closed (character 2)",
                         "origins.yaml:5:13: origin \"ftp://a.example\": an origin must be"
                                 + " http://HOST[:PORT][/PATH] or https://HOST[:PORT][/PATH]",

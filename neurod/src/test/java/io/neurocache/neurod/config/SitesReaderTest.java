@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.BusyHours;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
@@ -16,14 +15,16 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Balance;
 import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.RouteOptions;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.StorePolicy.Caching;
 import io.neurocache.edge.rules.StorePolicy.Compression;
 import io.neurocache.edge.tls.DevelopmentAuthority;
@@ -49,7 +50,7 @@ final class SitesReaderTest {
               - hosts: [shop.example, www.shop.example]
                 origin: [http://10.0.0.5:8000, http://10.0.0.6:8000]
                 routes:
-                  - { path: "/img/**", ttl: 30d }
+                  - { path: "/img/**", cache: on, ttl: 30d }
                   - { cookie: "session*", cache: off }
             """;
 
@@ -74,7 +75,7 @@ final class SitesReaderTest {
         return Objects.requireNonNull(
                 routes.match(
                         host,
-                        path,
+                        UrlPath.of(path),
                         new RequestHead("GET", "https", host, "/" + path, Fields.of(fields))));
     }
 
@@ -92,7 +93,8 @@ final class SitesReaderTest {
                 List.of(
                         new OriginAddress(false, "10.0.0.5", 8000),
                         new OriginAddress(false, "10.0.0.6", 8000));
-        assertEquals(Route.ofSite(Glob.of("**"), origins), page);
+        assertEquals(origins, page.origins());
+        assertEquals(Caching.AS_STATED, page.storePolicy().caching());
         assertEquals(origins, image.origins());
         assertEquals(1, routes.sites().values().size());
     }
@@ -113,15 +115,16 @@ final class SitesReaderTest {
                         """);
         assertEquals(
                 List.of("shop-images", "shop", "shop", "example.org/**"),
-                routes.all().stream().map(Routes.Listed::name).toList());
+                routes.all().stream().map(listed -> listed.route().name()).toList());
     }
 
     @Test
     void aRouteThatIsNeverUsedIsAnError() throws Exception {
         assertEquals(
                 List.of(
-                        "origins.yaml:6: the route for \"/admin/**\" is never used, because the one"
-                            + " in line 5 matches the same requests and comes first; swap them"),
+                        "origins.yaml:6: default-ttl of the route for \"/admin/**\" is never used,"
+                                + " because the one in line 5 matches the same requests and comes"
+                                + " first; swap them"),
                 errors(
                         """
                         sites:
@@ -129,10 +132,9 @@ final class SitesReaderTest {
                             origin: http://a
                             routes:
                               - { path: "/**", ttl: 1h }
-                              - { path: "/admin/**", allow: 10.0.0.0/8 }
+                              - { path: "/admin/**", default-ttl: 1m }
                         """));
-        for (String first :
-                List.of("path: /img/**", "path: \"/**\", cookie: a", "path: \"*.css\"")) {
+        for (String first : List.of("path: /img/**", "path: \"/**\", cookie: a", "path: \"**\"")) {
             read(
                     """
                     sites:
@@ -153,7 +155,9 @@ final class SitesReaderTest {
                                   - { pattern: "/img/a/*", host: a.example, origin: http://b }
                                 """)
                         .getFirst()
-                        .startsWith("origins.yaml:3: the route for \"/img/a/*\" is never used"));
+                        .startsWith(
+                                "origins.yaml:3: origin of the route for \"/img/a/*\" is never"
+                                        + " used"));
     }
 
     @ParameterizedTest
@@ -194,9 +198,7 @@ final class SitesReaderTest {
         Routes routes = read("sites: [{ hosts: a.example, origin: http://a, rate-limit: 10/s }]");
         assertEquals(
                 Duration.ofSeconds(1),
-                Objects.requireNonNull(
-                                match(routes, "a.example", "x").options().access().rateLimit())
-                        .period());
+                match(routes, "a.example", "x").access().rateLimits().getFirst().period());
     }
 
     @Test
@@ -205,12 +207,8 @@ final class SitesReaderTest {
 
         OriginAddress origin = OriginAddress.parse("http://127.0.0.1:3000");
         Site site = Objects.requireNonNull(routes.sites().find("example.com"));
-        assertEquals(
-                new Site(
-                        List.of("example.com"),
-                        false,
-                        List.of(Route.ofSite(Glob.of("**"), List.of(origin)))),
-                site);
+        assertFalse(site.servesHttp());
+        assertEquals(List.of(origin), match(routes, "example.com", "a").origins());
     }
 
     @Test
@@ -232,7 +230,7 @@ final class SitesReaderTest {
 
         Route api = match(routes, "a.example.com", "api/x");
         assertEquals("b", api.origins().getFirst().host());
-        assertEquals("/ping", api.healthPath());
+        assertEquals("/ping", api.get(RouteKey.HEALTH));
         assertFalse(api.isCached());
         Route style = match(routes, "a.example.com", "css/a.css");
         assertEquals(Caching.AS_STATED, style.storePolicy().caching());
@@ -262,7 +260,7 @@ final class SitesReaderTest {
         assertEquals(
                 Compression.OFF, match(routes, "a.example", "api/x").storePolicy().compression());
         assertEquals(Compression.OFF, match(routes, "b.example", "x").storePolicy().compression());
-        assertEquals(Compression.OFF, routes.list().getFirst().storePolicy().compression());
+        assertEquals(Compression.OFF, match(routes, "c.example", "x").storePolicy().compression());
         assertEquals(
                 Compression.ON,
                 match(read("sites: { a.example: http://a }"), "a.example", "x")
@@ -280,7 +278,7 @@ final class SitesReaderTest {
                             origin: http://a
                             cache: off
                             routes:
-                              - { path: "/img/**", ttl: 1h }
+                              - { path: "/img/**", cache: on, ttl: 1h }
                               - { path: "*.css", cache: on }
                         """);
 
@@ -460,7 +458,7 @@ final class SitesReaderTest {
     }
 
     @Test
-    void routesInheritTheRulesOfTheirSiteExceptItsRedirect() throws Exception {
+    void routesInheritTheRulesOfTheirSite() throws Exception {
         String hash = "$6$salt$" + "x".repeat(86);
         Routes routes =
                 read(
@@ -478,7 +476,7 @@ final class SitesReaderTest {
                               - path: /api/**
                                 rewrite: /v2/**
                                 headers: { X-A: 2, X-B: off }
-                                basic-auth: off
+                                lift: basic-auth
                               - { path: /old/**, redirect: /new/** 301 }
                           - { hosts: www.a, redirect: "https://a/**" }
                         """
@@ -487,17 +485,17 @@ final class SitesReaderTest {
         Route page = match(routes, "a", "p");
         assertEquals(Map.of(200, 3600L, 404, 10L, 3, 0L), page.storePolicy().ttlByStatus());
         assertEquals(60, page.storePolicy().staleWhileRevalidateSeconds());
-        assertEquals(Map.of("ali", hash), page.options().access().users());
+        assertEquals(List.of(Map.of("ali", hash)), page.access().users());
         Route api = match(routes, "a", "api/x");
-        assertEquals(Map.of(), api.options().access().users());
-        assertEquals(page.options().access().rateLimit(), api.options().access().rateLimit());
-        assertEquals(page.options().access().deny(), api.options().access().deny());
-        assertEquals(Fields.of("X-A", "2", "X-B", "off"), api.options().responseFields().added());
-        assertEquals(List.of("X-A", "Server", "X-B"), api.options().responseFields().names());
-        RouteOptions.Redirect old = match(routes, "a", "old/x").options().redirect();
-        assertEquals(new RouteOptions.Redirect(301, new UrlChange("/old/", "/new/", true)), old);
-        RouteOptions.Redirect www = match(routes, "www.a", "x").options().redirect();
-        assertEquals(new RouteOptions.Redirect(302, new UrlChange("/", "https://a/", true)), www);
+        assertEquals(List.of(), api.access().users());
+        assertEquals(page.access().rateLimits(), api.access().rateLimits());
+        assertEquals(page.access().deny(), api.access().deny());
+        assertEquals(Fields.of("X-A", "2", "X-B", "off"), api.responseFields().added());
+        assertEquals(List.of("X-A", "Server", "X-B"), api.responseFields().names());
+        Redirect old = match(routes, "a", "old/x").redirect();
+        assertEquals(new Redirect(301, new UrlChange("/old/", "/new/", true)), old);
+        Redirect www = match(routes, "www.a", "x").redirect();
+        assertEquals(new Redirect(302, new UrlChange("/", "https://a/", true)), www);
     }
 
     @ParameterizedTest
@@ -507,9 +505,10 @@ final class SitesReaderTest {
                 "basic-auth: { a: secret }|must be a hash from \"openssl passwd -6\"",
                 "rate-limit: 100|must be REQUESTS/TIME, such as 100/1m",
                 "rate-limit: 0/1m|must be 1 to 1000000 requests in 1s to 1d",
-                "headers: { Content-Length: 1 }|headers cannot change the field Content-Length",
-                "headers: { Connection: close }|headers cannot change the field Connection",
-                "ttl: { 99: 1s }|\"99\" is not a status, such as 404 or 3xx",
+                "headers: { Content-Length: 1 }|Content-Length \"1\": a route cannot change this"
+                        + " field",
+                "headers: { Connection: close }|a route cannot change this field",
+                "ttl: { 99: 1s }|the key must be a status, such as 404 or 3xx",
                 "redirect: new.example|must be a path or URL",
                 "redirect: /a 200|the status must be 301, 302, 303, 307 or 308",
                 "rewrite: https://a/|must be a path, such as /new/**",
@@ -551,7 +550,7 @@ final class SitesReaderTest {
                         read("origins: [{ pattern: '**', " + settings + " }]"))) {
             RequestHead request =
                     cookie == null ? request("a", target) : request("a", target, "Cookie", cookie);
-            Route route = Objects.requireNonNull(routes.match("a", Route.pathOf(target), request));
+            Route route = Objects.requireNonNull(routes.match("a", UrlPath.of(target), request));
             assertEquals(isCached, route.isCached());
             assertEquals(
                     "https://a/?x=1",
@@ -571,7 +570,7 @@ final class SitesReaderTest {
                             origin: http://b
                             preset: wordpress
                             default-ttl: 1h
-                            routes: [{ path: /wp-admin/images/**, ttl: 1d }]
+                            routes: [{ path: /wp-admin/images/**, cache: on }]
                         """);
 
         assertTrue(match(routes, "a", "wp-admin/images/a.png").isCached());
@@ -696,12 +695,11 @@ final class SitesReaderTest {
                         "listen https 0.0.0.0:443, http3",
                         "site shop.example, www.shop.example:",
                         "  certificate: by the development CA",
-                        "  /img/**: ttl 30d, from http://10.0.0.5:8000, http://10.0.0.6:8000",
-                        "  **, cookie session*: cache off, from http://10.0.0.5:8000,"
-                                + " http://10.0.0.6:8000",
-                        "  **: from http://10.0.0.5:8000, http://10.0.0.6:8000",
+                        "  /img/**: cache on; ttl 30d",
+                        "  **, cookie session*: cache off",
+                        "  **: compress on; origin http://10.0.0.5:8000, http://10.0.0.6:8000",
                         "routes for other hosts:",
-                        "  *.js, host a.example: default ttl 10m, from https://b.example"),
+                        "  *.js, host a.example: default-ttl 10m; origin https://b.example"),
                 OriginsText.lines(
                         OriginsFile.read(
                                 write(

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.config;
+package io.neurocache.edge.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

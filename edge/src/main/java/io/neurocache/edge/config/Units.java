@@ -1,4 +1,4 @@
-package io.neurocache.neurod.config;
+package io.neurocache.edge.config;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -8,7 +8,7 @@ import java.util.Locale;
  *
  * <p>Safe from any thread.
  */
-final class Units {
+public final class Units {
     private static final int MAX_DIGITS = 15;
     private static final long KIB = 1L << 10;
     private static final long MIB = 1L << 20;
@@ -22,7 +22,7 @@ final class Units {
      *
      * @throws IllegalArgumentException with the accepted format
      */
-    static long parseSize(String text) {
+    public static long parseSize(String text) {
         int unitStart = digits(text);
         String unit = text.substring(unitStart).toLowerCase(Locale.ROOT);
         long factor =
@@ -46,7 +46,7 @@ final class Units {
      *
      * @throws IllegalArgumentException with the accepted format
      */
-    static Duration parseDuration(String text) {
+    public static Duration parseDuration(String text) {
         int unitStart = digits(text);
         long millis =
                 switch (text.substring(unitStart)) {
@@ -65,15 +65,24 @@ final class Units {
     }
 
     /** Parses a non-negative integer. */
-    static long parseCount(String text) {
+    public static long parseCount(String text) {
         if (text.isEmpty() || digits(text) != text.length()) {
             throw new IllegalArgumentException("must be a whole number");
         }
         return product(text, text.length(), 1);
     }
 
+    /** Parses {@code on} or {@code off}. */
+    public static boolean parseOnOrOff(String text) {
+        return switch (text) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> throw new IllegalArgumentException("must be on or off");
+        };
+    }
+
     /** Formats a size in the largest unit that divides it. */
-    static String formatSize(long bytes) {
+    public static String formatSize(long bytes) {
         if (bytes == 0 || bytes % KIB != 0) {
             return bytes + "b";
         }
@@ -84,7 +93,7 @@ final class Units {
     }
 
     /** Formats a duration in the largest unit that divides it. */
-    static String formatDuration(Duration duration) {
+    public static String formatDuration(Duration duration) {
         long millis = duration.toMillis();
         if (millis % 1_000 != 0) {
             return millis + "ms";

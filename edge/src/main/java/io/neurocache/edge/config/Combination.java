@@ -1,0 +1,166 @@
+package io.neurocache.edge.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules that match a request, and which of them decide each key. This is the only place where
+ * rules combine:
+ *
+ * <ul>
+ *   <li>Each key is decided on its own, by the rules that set it and match surely enough for their
+ *       value (see {@link Match}).
+ *   <li>The first of them counts, or all of them if the key adds up.
+ *   <li>A rule that certainly matches and lifts a key is the last one that may set it.
+ * </ul>
+ *
+ * <p>So a further rule can only remove a restriction by naming it.
+ *
+ * <p>Immutable; safe from any thread.
+ */
+final class Combination {
+    /** Keys that only act between the client and the cache. */
+    private static final List<RouteKey<?>> BEFORE_CACHE =
+            List.of(
+                    RouteKey.ALLOW,
+                    RouteKey.DENY,
+                    RouteKey.RATE_LIMIT,
+                    RouteKey.BASIC_AUTH,
+                    RouteKey.HEADERS,
+                    RouteKey.NAME);
+
+    private final List<Matched> matched;
+
+    /** The rule that names the origins; null if there is none. */
+    private final @Nullable Rule ofOrigin;
+
+    /** A rule, and how surely it matches. */
+    record Matched(Rule rule, Match match) {}
+
+    /** Combines rules, of which earlier ones come first. */
+    Combination(List<Matched> matched) {
+        this.matched = List.copyOf(matched);
+        this.ofOrigin =
+                deciders(RouteKey.ORIGIN).stream().map(Matched::rule).findFirst().orElse(null);
+    }
+
+    /** Returns the rules that match at least literally. */
+    List<Rule> literal() {
+        return matched.stream()
+                .filter(each -> each.match.isAtLeast(Match.LITERAL))
+                .map(Matched::rule)
+                .toList();
+    }
+
+    /**
+     * Returns the conditions that set these requests apart from others with the same cache key, and
+     * how surely they meet them. The origin may respond differently to them.
+     */
+    List<String> distinctions() {
+        boolean sharesHosts = find(RouteKey.SHARE_HOSTS) != null;
+        List<String> distinctions = new ArrayList<>();
+        for (Matched each : matched) {
+            Conditions conditions = each.rule.conditions();
+            List<RouteKey<?>> keys = each.rule.keys();
+            if ((sharesHosts ? !conditions.isEmpty() : conditions.dependOnRequest())
+                    && (keys.isEmpty() || !BEFORE_CACHE.containsAll(keys))) {
+                distinctions.add(conditions.withValues() + " " + each.match);
+            }
+        }
+        return distinctions;
+    }
+
+    /** Returns the values of a key that count, in the order of their rules. */
+    <T> List<T> all(RouteKey<T> key) {
+        return deciders(key).stream()
+                .map(each -> Objects.requireNonNull(each.rule.find(key)))
+                .toList();
+    }
+
+    /** Returns the value of a key, or null if no rule sets it. */
+    <T> @Nullable T find(RouteKey<T> key) {
+        List<T> values = all(key);
+        return values.isEmpty() ? null : values.getFirst();
+    }
+
+    /** Returns the rules that match literally or decide a key, each with the keys it decides. */
+    List<Route.Applied> applied() {
+        List<Route.Applied> applied = new ArrayList<>();
+        for (Matched each : matched) {
+            List<RouteKey<?>> keys =
+                    each.rule.keys().stream().filter(key -> deciders(key).contains(each)).toList();
+            if (!keys.isEmpty() || each.match.isAtLeast(Match.LITERAL)) {
+                applied.add(new Route.Applied(each.rule, keys));
+            }
+        }
+        return List.copyOf(applied);
+    }
+
+    /** Returns the changes to responses. For each field, the first rule that names it counts. */
+    FieldChanges responseFields() {
+        return all(RouteKey.HEADERS).reversed().stream()
+                .map(FieldChanges::of)
+                .reduce(FieldChanges.NONE, FieldChanges::and);
+    }
+
+    /**
+     * Returns the changes to requests. A value may be a credential, so it needs a certain match and
+     * never goes to another origin than its route's. Removing the client's value is a restriction.
+     */
+    FieldChanges requestFields() {
+        FieldChanges changes = FieldChanges.NONE;
+        for (Matched each : deciders(RouteKey.REQUEST_HEADERS).reversed()) {
+            Map<String, String> values =
+                    Objects.requireNonNull(each.rule.find(RouteKey.REQUEST_HEADERS));
+            if (isForOtherOrigin(each.rule)) {
+                changes =
+                        changes.and(
+                                FieldChanges.removing(
+                                        values.keySet().stream()
+                                                .filter(name -> "".equals(values.get(name)))
+                                                .toList()));
+            } else if (each.match == Match.CERTAIN) {
+                changes = changes.and(FieldChanges.of(values));
+            } else {
+                changes = FieldChanges.removing(List.copyOf(values.keySet())).and(changes);
+            }
+        }
+        return changes;
+    }
+
+    private List<Matched> deciders(RouteKey<?> key) {
+        List<Matched> deciders = new ArrayList<>();
+        for (Matched each : matched) {
+            if (sets(each, key)) {
+                deciders.add(each);
+            }
+            if ((each.match == Match.CERTAIN && each.rule.lifts(key))
+                    || each.rule.keys().stream()
+                            .anyMatch(own -> own.hides(key) && sets(each, own))) {
+                break;
+            }
+        }
+        return deciders;
+    }
+
+    private boolean sets(Matched each, RouteKey<?> key) {
+        return each.rule.has(key)
+                && each.match.isAtLeast(each.rule.needs(key))
+                && switch (key.scope()) {
+                    case ANY -> true;
+                    case OWN_ORIGIN -> !isForOtherOrigin(each.rule);
+                    case BESIDE_ORIGIN -> each.rule.equals(ofOrigin);
+                };
+    }
+
+    /** Returns whether a rule is a route with other origins than those that get the request. */
+    private boolean isForOtherOrigin(Rule rule) {
+        List<OriginAddress> own = rule.find(RouteKey.ORIGIN);
+        return own != null
+                && !rule.source().isSite()
+                && (ofOrigin == null || !own.equals(ofOrigin.find(RouteKey.ORIGIN)));
+    }
+}

@@ -1,0 +1,54 @@
+package io.neurocache.edge.config;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys and values of a mapping in a configuration, whose format the edge does not know.
+ *
+ * <p>A parser throws IllegalArgumentException for an invalid value. That becomes an error at its
+ * position, and the value counts as missing. Confined to the thread that reads the configuration.
+ */
+public interface Mapping {
+    /** Returns the keys in file order. */
+    List<String> names();
+
+    /** Parses a string; null if it is missing. */
+    <T> @Nullable T string(String key, Function<String, T> parser);
+
+    /** Parses a value of any scalar type, such as {@code 10} or {@code 30s}; null if missing. */
+    <T> @Nullable T scalar(String key, Function<String, T> parser);
+
+    /** Parses a string or a list of strings. */
+    <T> List<T> strings(String key, Function<String, T> parser);
+
+    /** Parses a value of any scalar type, or a list of such values. */
+    <T> List<T> scalars(String key, Function<String, T> parser);
+
+    /** Returns whether a value is a mapping. */
+    boolean isMapping(String key);
+
+    /**
+     * Reads a nested mapping; null if it is missing or something else.
+     *
+     * @param known the accepted keys; empty for any
+     */
+    @Nullable Mapping mapping(String key, Collection<String> known);
+
+    /** Adds an error at a key. */
+    void addAtKey(String key, String message);
+
+    /** Adds an error at a value. */
+    void addAtValue(String key, String message);
+
+    /** Returns a list of values, or an empty one and an error if it is too long. */
+    default <T> List<T> atMost(String key, int max, List<T> values) {
+        if (values.size() > max) {
+            addAtValue(key, key + " must contain at most " + max + " entries");
+            return List.of();
+        }
+        return values;
+    }
+}

@@ -1,0 +1,34 @@
+package io.neurocache.edge.config;
+
+import io.neurocache.edge.http.Tokens;
+
+/**
+ * Where a route sends its clients. Immutable; safe from any thread.
+ *
+ * @param status 301, 302, 303, 307 or 308
+ */
+public record Redirect(int status, UrlChange change) {
+    /**
+     * Parses a path or URL, and optionally a status.
+     *
+     * @param path of the route
+     * @throws IllegalArgumentException when it is malformed
+     */
+    static Redirect parse(Glob path, String text) {
+        String[] parts = text.split(" ", 2);
+        if (!parts[0].matches("(/|https?://).*") || !Tokens.isTarget(parts[0])) {
+            throw new IllegalArgumentException(
+                    "must be a path or URL, and optionally a status: https://example.com/** 301");
+        }
+        String status = parts.length == 1 ? "302" : parts[1];
+        if (!status.matches("30[12378]")) {
+            throw new IllegalArgumentException("the status must be 301, 302, 303, 307 or 308");
+        }
+        return new Redirect(Integer.parseInt(status), UrlChange.of(path, parts[0]));
+    }
+
+    @Override
+    public String toString() {
+        return change + " " + status;
+    }
+}

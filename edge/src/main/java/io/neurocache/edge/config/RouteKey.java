@@ -1,0 +1,502 @@
+package io.neurocache.edge.config;
+
+import io.neurocache.edge.config.AccessRules.RateLimit;
+import io.neurocache.edge.config.KeyNormalizer.Parameters;
+import io.neurocache.edge.config.OriginRules.Balance;
+import io.neurocache.edge.config.Route.WhenPartitioned;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.rules.StorePolicy.SetCookie;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key of a route in origins.yaml: its name, parser, range and default, and how the values of
+ * several rules combine. The accepted keys, {@code --check-config}, {@code /admin/origins} and
+ * {@code explain} follow from these definitions. configuration.md has their meanings.
+ *
+ * <p>Unless its definition says otherwise, a key has the value of the first rule that sets it and
+ * matches {@link Match#LITERAL literally}.
+ *
+ * <p>Immutable once this class is initialized; safe from any thread.
+ *
+ * @param <T> the type of its value, which is immutable
+ */
+public final class RouteKey<T> {
+    /** The maximum number of origins of a route. */
+    public static final int MAX_ORIGINS = 32;
+
+    private static final List<RouteKey<?>> KEYS = new ArrayList<>();
+
+    // ---- Where requests go.
+
+    /** The addresses of the origins. */
+    public static final RouteKey<List<OriginAddress>> ORIGIN =
+            list("origin", MAX_ORIGINS, OriginAddress::parse);
+
+    /** Where clients are sent instead of being served. */
+    public static final RouteKey<Redirect> REDIRECT =
+            new RouteKey<>(
+                    "redirect",
+                    (from, key, path) -> from.string(key, to -> Redirect.parse(path, to)));
+
+    /** How the path changes on its way to the origin. */
+    public static final RouteKey<UrlChange> REWRITE =
+            new RouteKey<UrlChange>(
+                            "rewrite",
+                            (from, key, path) ->
+                                    from.string(key, to -> UrlChange.ofRewrite(path, to)))
+                    .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
+                    .scope(Scope.OWN_ORIGIN);
+
+    /** Whether requests to the origin carry the client's Host instead of the origin's own. */
+    public static final RouteKey<Boolean> PRESERVE_HOST =
+            onOrOff("preserve-host").byDefault(true).scope(Scope.OWN_ORIGIN);
+
+    /** The path for active health checks; empty for none. */
+    public static final RouteKey<String> HEALTH =
+            string("health", RouteKey::healthPath).byDefault("").scope(Scope.OWN_ORIGIN);
+
+    /** Which origin gets a request. */
+    public static final RouteKey<Balance> BALANCE =
+            oneOf("balance", Balance.LEAST_REQUESTS, Balance.values()).scope(Scope.OWN_ORIGIN);
+
+    /** The share of each origin; empty if all are equal. */
+    public static final RouteKey<List<Integer>> WEIGHTS =
+            new RouteKey<List<Integer>>(
+                            "weights",
+                            (from, key, _) ->
+                                    List.copyOf(
+                                            from.scalars(
+                                                    key,
+                                                    text -> number(text, OriginRules.MAX_WEIGHT))))
+                    .byDefault(List.of())
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    /** How many requests one origin may have at a time; 0 for no limit. */
+    public static final RouteKey<Integer> MAX_REQUESTS =
+            scalar("max-requests", text -> number(text, 1_000_000))
+                    .byDefault(0)
+                    .scope(Scope.OWN_ORIGIN);
+
+    /** Whether to use HTTP/2 always or never. */
+    public static final RouteKey<Boolean> HTTP2 = onOrOff("http2").scope(Scope.OWN_ORIGIN);
+
+    /** The timeout for connecting. */
+    public static final RouteKey<Duration> CONNECT_TIMEOUT =
+            duration("connect-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(5));
+
+    /** The timeout for the response head, and for each following part of the body. */
+    public static final RouteKey<Duration> RESPONSE_TIMEOUT =
+            duration("response-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(30));
+
+    /** How long a client may wait for a response head if there is nothing else to try. */
+    public static final RouteKey<Duration> HEAD_TIMEOUT = duration("head-timeout", "1ms", "1h");
+
+    /** How to sign requests to a private bucket. The daemon finds the credentials. */
+    public static final RouteKey<S3Access> S3 =
+            RouteKey.<S3Access>supplied("s3-region")
+                    .shownAs(S3Access::region)
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    /** The prices of a gigabyte and of a million requests. */
+    public static final RouteKey<OriginCost> PRICE =
+            new RouteKey<OriginCost>("price", (from, key, _) -> OriginCost.read(from, key))
+                    .byDefault(OriginCost.NONE)
+                    .shownAs(cost ->
+                            cost.perGb()
+                                    + " per GB, "
+                                    + cost.perMillionRequests()
+                                    + " per million requests")
+                    .scope(Scope.BESIDE_ORIGIN);
+
+    /** When fetches are slow or fail. */
+    public static final RouteKey<BusyHours> BUSY =
+            string("busy", BusyHours::parse).scope(Scope.BESIDE_ORIGIN);
+
+    // ---- Access.
+
+    /** The only addresses that may use the route. */
+    public static final RouteKey<List<AddressRange>> ALLOW =
+            list("allow", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
+
+    /** Addresses that may not use the route, even if they are allowed. */
+    public static final RouteKey<List<AddressRange>> DENY =
+            list("deny", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
+
+    /** How many requests each client address may send. */
+    public static final RouteKey<RateLimit> RATE_LIMIT =
+            scalar("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
+
+    /** The hashed passwords by user name. */
+    public static final RouteKey<Map<String, String>> BASIC_AUTH =
+            map("basic-auth", 1000, (_, hash) -> AccessRules.passwordHash(hash))
+                    .shownAs(users -> "for " + users.size())
+                    .addingUp(Match.POSSIBLE);
+
+    /** Addresses that may send PURGE and BAN requests without a token. */
+    public static final RouteKey<List<AddressRange>> PURGE_FROM =
+            list("purge-from", 64, AddressRange::parse)
+                    .byDefault(List.of())
+                    .opensUnless(_ -> false);
+
+    /** The names of keys that later rules cannot set for the requests of this one. */
+    public static final RouteKey<List<String>> LIFT =
+            list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);
+
+    // ---- Caching.
+
+    /** Whether responses may be stored and served from the cache. */
+    public static final RouteKey<Boolean> CACHE =
+            onOrOff("cache").byDefault(true).opensUnless(isOn -> !isOn);
+
+    /** The lifetime of successful responses, whatever the origin states. */
+    public static final RouteKey<Duration> TTL =
+            new RouteKey<Duration>(
+                            "ttl",
+                            (from, key, _) ->
+                                    from.isMapping(key)
+                                            ? null
+                                            : from.scalar(key, RouteKey::lifetime))
+                    .opensUnless(Duration::isZero);
+
+    /** The same by status, such as {@code 404}, or by class, such as {@code 3xx}. */
+    public static final RouteKey<Map<String, Duration>> TTL_BY_STATUS =
+            new RouteKey<Map<String, Duration>>(
+                            "ttl",
+                            (from, key, _) ->
+                                    from.isMapping(key)
+                                            ? entries(from, key, 500, RouteKey::lifetime)
+                                            : null)
+                    .byDefault(Map.of())
+                    .opensUnless(
+                            lifetimes -> lifetimes.values().stream().allMatch(Duration::isZero));
+
+    /** The lifetime of responses that state none. */
+    public static final RouteKey<Duration> DEFAULT_TTL =
+            scalar("default-ttl", RouteKey::lifetime).opensUnless(Duration::isZero);
+
+    /** The same for errors. */
+    public static final RouteKey<Duration> ERROR_TTL =
+            duration("error-ttl", "0s", "365d")
+                    .byDefault(Duration.ofMillis(StorePolicy.DEFAULT_ERROR_TTL_MILLIS))
+                    .opensUnless(Duration::isZero);
+
+    /** How to handle a response with Set-Cookie. */
+    public static final RouteKey<SetCookie> SET_COOKIE =
+            oneOf("set-cookie", SetCookie.REFUSE, SetCookie.values())
+                    .opensUnless(SetCookie.REFUSE::equals);
+
+    /** Which parameters of the query do not select the stored response. */
+    public static final RouteKey<List<Parameters>> IGNORE_QUERY =
+            list("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse)
+                    .byDefault(List.of());
+
+    /** Whether the order of parameters is ignored. */
+    public static final RouteKey<Boolean> SORT_QUERY = onOrOff("sort-query").byDefault(false);
+
+    /** The host whose pages all hosts of a site share; empty if each has its own. */
+    public static final RouteKey<String> SHARE_HOSTS =
+            RouteKey.<String>supplied("share-hosts").byDefault("");
+
+    /** Whether stored responses get compressed copies. */
+    public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
+
+    /** How long a stale response is served while it is revalidated (RFC 5861 §3). */
+    public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
+            scalar("stale-while-revalidate", RouteKey::lifetime).byDefault(Duration.ZERO);
+
+    /** How long a stale response is served while the origins fail (RFC 5861 §4). */
+    public static final RouteKey<Duration> STALE_IF_ERROR =
+            scalar("stale-if-error", RouteKey::lifetime).byDefault(Duration.ZERO);
+
+    /** The same while no origin responds at all (RFC 9111 §4.2.4). */
+    public static final RouteKey<Duration> STALE_IF_UNREACHABLE =
+            scalar("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
+
+    /** How stored responses are used while the edge has no lease. */
+    public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
+            oneOf("when-partitioned", WhenPartitioned.REVALIDATE, WhenPartitioned.values());
+
+    /** How long after losing the lease {@link WhenPartitioned#SERVE_STALE} still serves them. */
+    public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
+            duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofSeconds(30));
+
+    /** Whether the edge may fetch objects that no client has requested yet. */
+    public static final RouteKey<Boolean> PREFETCH =
+            onOrOff("prefetch").byDefault(true).opensUnless(isOn -> !isOn);
+
+    // ---- Header fields and metrics.
+
+    /** The values of response fields by name; an empty one removes the field. */
+    public static final RouteKey<Map<String, String>> HEADERS =
+            map("headers", 100, FieldChanges::checked).addingUp(Match.LITERAL);
+
+    /** The same for requests to the origin. {@link Combination} says where the values apply. */
+    public static final RouteKey<Map<String, String>> REQUEST_HEADERS =
+            map("request-headers", 100, FieldChanges::checked)
+                    .shownAs(fields -> String.join(", ", fields.keySet()))
+                    .addingUp(Match.POSSIBLE);
+
+    /** How the requests of the route appear in metrics. */
+    public static final RouteKey<String> NAME = string("name", RouteKey::metricName);
+
+    private final String name;
+    private final int index = KEYS.size();
+    private final Reader<T> reader;
+    private @Nullable T defaultValue;
+    private Function<T, Match> needed = _ -> Match.LITERAL;
+    private Function<T, String> shown = RouteKey::text;
+    private Scope scope = Scope.ANY;
+    private boolean addsUp;
+
+    /** Reads a value; returns null if there is none. */
+    private interface Reader<T> {
+        @Nullable T read(Mapping from, String key, Glob path);
+    }
+
+    /** For which origins the value of a rule holds. */
+    public enum Scope {
+        /** For all. */
+        ANY,
+        /** For all, unless the rule is a route with an origin: then only for that one. */
+        OWN_ORIGIN,
+        /** Only for the origin of the same rule, which must have one. */
+        BESIDE_ORIGIN
+    }
+
+    private RouteKey(String name, Reader<T> reader) {
+        this.name = name;
+        this.reader = reader;
+        KEYS.add(this);
+    }
+
+    /** Returns all keys. */
+    public static List<RouteKey<?>> all() {
+        return Collections.unmodifiableList(KEYS);
+    }
+
+    /** Returns its name in origins.yaml. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns for which origins the value of a rule holds. */
+    public Scope scope() {
+        return scope;
+    }
+
+    /** Returns its value if no rule sets it; only for keys that have one. */
+    public T defaultValue() {
+        return Objects.requireNonNull(defaultValue, name);
+    }
+
+    /** Returns a value as text for people, without secrets. */
+    String show(T value) {
+        return shown.apply(value);
+    }
+
+    int index() {
+        return index;
+    }
+
+    @Nullable T read(Mapping from, Glob path) {
+        return reader.read(from, name, path);
+    }
+
+    /** Returns how surely a rule must match for this value to count. */
+    Match needs(T value) {
+        return needed.apply(value);
+    }
+
+    /** Returns whether the values of all matching rules count, and not only the first. */
+    boolean addsUp() {
+        return addsUp;
+    }
+
+    /** Returns whether this key in one rule decides what another key would in a later rule. */
+    boolean hides(RouteKey<?> other) {
+        if (other.equals(ORIGIN) || other.equals(REDIRECT)) {
+            return equals(ORIGIN) || equals(REDIRECT);
+        }
+        if (other.equals(TTL) || other.equals(DEFAULT_TTL)) {
+            return equals(TTL) || equals(DEFAULT_TTL);
+        }
+        return equals(other) ? !addsUp : equals(TTL) && other.equals(TTL_BY_STATUS);
+    }
+
+    // ---- The parts of a definition.
+
+    private RouteKey<T> byDefault(T value) {
+        defaultValue = value;
+        return this;
+    }
+
+    private RouteKey<T> scope(Scope origins) {
+        scope = origins;
+        return this;
+    }
+
+    private RouteKey<T> shownAs(Function<T, String> text) {
+        shown = text;
+        return this;
+    }
+
+    private RouteKey<T> addingUp(Match match) {
+        addsUp = true;
+        needed = _ -> match;
+        return this;
+    }
+
+    /** Marks a key whose values open or share something, except for those that restrict. */
+    private RouteKey<T> opensUnless(Predicate<T> restricts) {
+        needed = value -> restricts.test(value) ? Match.POSSIBLE : Match.CERTAIN;
+        return this;
+    }
+
+    /** Defines a key whose value depends on more than its text, so that the daemon sets it. */
+    private static <T> RouteKey<T> supplied(String name) {
+        return new RouteKey<>(name, (_, _, _) -> null);
+    }
+
+    private static <T> RouteKey<T> string(String name, Function<String, T> parser) {
+        return new RouteKey<>(name, (from, key, _) -> from.string(key, parser));
+    }
+
+    private static <T> RouteKey<T> scalar(String name, Function<String, T> parser) {
+        return new RouteKey<>(name, (from, key, _) -> from.scalar(key, parser));
+    }
+
+    private static RouteKey<Boolean> onOrOff(String name) {
+        return scalar(name, Units::parseOnOrOff);
+    }
+
+    private static RouteKey<Duration> duration(String name, String min, String max) {
+        return scalar(name, text -> inRange(text, min, max));
+    }
+
+    private static <E extends Enum<E>> RouteKey<E> oneOf(String name, E defaultValue, E[] values) {
+        List<String> names = Arrays.stream(values).map(RouteKey::text).toList();
+        String others = String.join(", ", names.subList(0, names.size() - 1));
+        return string(
+                        name,
+                        text -> {
+                            require(
+                                    names.contains(text),
+                                    "must be " + others + " or " + names.getLast());
+                            return values[names.indexOf(text)];
+                        })
+                .byDefault(defaultValue);
+    }
+
+    private static <E> RouteKey<List<E>> list(String name, int max, Function<String, E> parser) {
+        return new RouteKey<>(
+                name,
+                (from, key, _) -> List.copyOf(from.atMost(key, max, from.strings(key, parser))));
+    }
+
+    private static RouteKey<Map<String, String>> map(
+            String name, int max, BiFunction<String, String, String> parser) {
+        return new RouteKey<>(name, (from, key, _) -> entries(from, key, max, parser));
+    }
+
+    // ---- Parsers.
+
+    /** Reads a nested mapping. The parser gets each name and value. */
+    private static <V> Map<String, V> entries(
+            Mapping from, String key, int max, BiFunction<String, String, V> parser) {
+        Map<String, V> entries = new LinkedHashMap<>();
+        Mapping nested = from.mapping(key, List.of());
+        if (nested != null) {
+            if (nested.names().isEmpty()) {
+                from.addAtValue(key, key + " must not be empty");
+            }
+            for (String name : from.atMost(key, max, nested.names())) {
+                entries.computeIfAbsent(
+                        name, _ -> nested.scalar(name, text -> parser.apply(name, text)));
+            }
+        }
+        return Collections.unmodifiableMap(entries);
+    }
+
+    private static Duration inRange(String text, String min, String max) {
+        Duration value = Units.parseDuration(text);
+        require(
+                value.compareTo(Units.parseDuration(min)) >= 0
+                        && value.compareTo(Units.parseDuration(max)) <= 0,
+                "must be between " + min + " and " + max);
+        return value;
+    }
+
+    private static Duration lifetime(String text) {
+        Duration lifetime = inRange(text, "0s", "365d");
+        require(lifetime.toMillisPart() == 0, "must be whole seconds");
+        return lifetime;
+    }
+
+    private static Duration lifetime(String status, String text) {
+        require(status.matches("[2-5](xx|\\d\\d)"), "the key must be a status, such as 404 or 3xx");
+        return lifetime(text);
+    }
+
+    private static Integer number(String text, int max) {
+        long number = Tokens.digits(text, Integer.MAX_VALUE);
+        require(number >= 1 && number <= max, "must be a number from 1 to " + max);
+        return (int) number;
+    }
+
+    private static String healthPath(String text) {
+        require(
+                text.matches("/[!-~&&[^#]]*"),
+                "must be a path of visible ASCII characters, such as /ping");
+        return text;
+    }
+
+    private static String metricName(String text) {
+        require(
+                text.matches("[^\\x00- \"\\x7f]{1,60}"),
+                "must have 1 to 60 characters without spaces or quotes");
+        return text;
+    }
+
+    private static String liftable(String text) {
+        require(
+                !List.of(ORIGIN.name, LIFT.name, SHARE_HOSTS.name).contains(text)
+                        && KEYS.stream().anyMatch(key -> key.name.equals(text)),
+                "must name a key such as allow, deny, basic-auth, rate-limit or ttl");
+        return text;
+    }
+
+    private static void require(boolean holds, String message) {
+        if (!holds) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+
+    /** Returns a value as origins.yaml would have it. */
+    private static String text(Object value) {
+        return switch (value) {
+            case Duration duration -> Units.formatDuration(duration);
+            case Boolean isOn -> isOn ? "on" : "off";
+            case Enum<?> constant -> Tokens.lower(constant.name()).replace('_', '-');
+            case List<?> list ->
+                    list.stream().map(RouteKey::text).collect(Collectors.joining(", "));
+            case Map<?, ?> map ->
+                    map.entrySet().stream()
+                            .map(entry -> entry.getKey() + "=" + text(entry.getValue()))
+                            .collect(Collectors.joining(", "));
+            default -> value.toString();
+        };
+    }
+}

@@ -1,0 +1,191 @@
+package io.neurocache.edge.config;
+
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry of origins.yaml, or of a preset: which requests it is for, and the keys that it sets.
+ * The rules that match a request combine to its {@link Route}.
+ *
+ * <p>Immutable; safe from any thread.
+ */
+public final class Rule {
+    private final Glob pattern;
+    private final Conditions conditions;
+    private final Source source;
+    private final Map<RouteKey<?>, Object> values;
+
+    /** Whether it has a key that also counts for other spellings of the path. */
+    private final boolean restricts;
+
+    /** Whether it has a key that only counts if all readings of the path match. */
+    private final boolean opens;
+
+    /**
+     * Where a rule is defined.
+     *
+     * @param line in origins.yaml, counted from 1; 0 if it is unknown
+     * @param preset the name of the preset that this line asks for; empty for a rule of the file
+     * @param isSite whether the rule has the keys of a whole site
+     */
+    public record Source(int line, String preset, boolean isSite) {
+        /** Not in a file. */
+        public static final Source NONE = new Source(0, "", false);
+    }
+
+    /**
+     * Creates a rule without keys.
+     *
+     * @param pattern for the path, or for the {@code {key}} of {@code /cache/{key}}
+     */
+    public Rule(Glob pattern, Conditions conditions, Source source) {
+        this(pattern, conditions, source, Map.of());
+    }
+
+    private Rule(
+            Glob pattern, Conditions conditions, Source source, Map<RouteKey<?>, Object> values) {
+        this.pattern = pattern;
+        this.conditions = conditions;
+        this.source = source;
+        this.values = values;
+        this.restricts = keys().stream().anyMatch(key -> needs(key) == Match.POSSIBLE);
+        this.opens =
+                has(RouteKey.REQUEST_HEADERS)
+                        || keys().stream().anyMatch(key -> needs(key) == Match.CERTAIN);
+    }
+
+    /** Creates a rule that only names the origins for a pattern. */
+    public static Rule of(Glob pattern, List<OriginAddress> origins) {
+        return new Rule(pattern, Conditions.NONE, Source.NONE)
+                .with(RouteKey.ORIGIN, List.copyOf(origins));
+    }
+
+    /** Returns a copy that sets a key. The value must be in the range of the key. */
+    public <T> Rule with(RouteKey<T> key, T value) {
+        Map<RouteKey<?>, Object> more = new LinkedHashMap<>(values);
+        more.put(key, value);
+        return new Rule(pattern, conditions, source, more);
+    }
+
+    /** Returns a copy that only applies to requests that also meet these conditions. */
+    public Rule when(Conditions more) {
+        return new Rule(pattern, conditions.and(more), source, values);
+    }
+
+    /** Returns a copy with the keys of a mapping, to which it adds the errors of their values. */
+    public Rule withKeysOf(Mapping mapping) {
+        Map<RouteKey<?>, Object> more = new LinkedHashMap<>(values);
+        for (String name : mapping.names()) {
+            for (RouteKey<?> key : RouteKey.all()) {
+                Object value = key.name().equals(name) ? key.read(mapping, pattern) : null;
+                if (value != null) {
+                    more.put(key, value);
+                }
+            }
+        }
+        return new Rule(pattern, conditions, source, more);
+    }
+
+    /** Returns the pattern of its paths. */
+    public Glob pattern() {
+        return pattern;
+    }
+
+    /** Returns what it requires of a request besides its path. */
+    public Conditions conditions() {
+        return conditions;
+    }
+
+    /** Returns where it is defined. */
+    public Source source() {
+        return source;
+    }
+
+    /** Returns the keys that it sets, in the order of the file. */
+    public List<RouteKey<?>> keys() {
+        return List.copyOf(values.keySet());
+    }
+
+    /** Returns whether it sets a key. */
+    public boolean has(RouteKey<?> key) {
+        return values.containsKey(key);
+    }
+
+    /** Returns the value that it sets for a key, or null. */
+    @SuppressWarnings("unchecked") // Each value was stored under the key of its type.
+    public <T> @Nullable T find(RouteKey<T> key) {
+        return (T) values.get(key);
+    }
+
+    /** Returns which requests it is for, and some of its keys, as one line without secrets. */
+    public String describe(Collection<RouteKey<?>> keys) {
+        return this
+                + (source.preset.isEmpty() ? "" : " (preset " + source.preset + ")")
+                + (keys.isEmpty() ? "" : ": ")
+                + keys.stream()
+                        .map(key -> key.name() + " " + show(key))
+                        .collect(Collectors.joining("; "));
+    }
+
+    /** Returns the value of a key that it sets, as text without secrets. */
+    public <T> String show(RouteKey<T> key) {
+        return key.show(Objects.requireNonNull(find(key)));
+    }
+
+    /** Returns how surely it must match for a key that it sets to count. */
+    <T> Match needs(RouteKey<T> key) {
+        T value = find(key);
+        return value == null ? Match.NONE : key.needs(value);
+    }
+
+    /**
+     * Returns how surely it matches a request. Only examines the readings that its keys depend on.
+     *
+     * @param host the value of the Host header; empty for an object under /cache/
+     */
+    Match match(String host, UrlPath path, RequestHead request) {
+        Match ofPath;
+        if (pattern.matches(path.literal())) {
+            ofPath = !opens || pattern.matchesEveryReading(path) ? Match.CERTAIN : Match.LITERAL;
+        } else if (restricts && pattern.matchesAnyReading(path)) {
+            ofPath = Match.POSSIBLE;
+        } else {
+            return Match.NONE;
+        }
+        Match match = ofPath.and(conditions.match(host, request));
+        return match == Match.POSSIBLE && !restricts ? Match.NONE : match;
+    }
+
+    /** Returns whether it surely matches every request that another rule matches. */
+    public boolean covers(Rule other) {
+        return conditions.covers(other.conditions) && pattern.covers(other.pattern);
+    }
+
+    /**
+     * Returns whether a key of a later rule has no effect on what this one sets: this one has
+     * decided the same already, or the key tries to lift it.
+     */
+    public boolean hides(Rule later, RouteKey<?> key) {
+        return values.keySet().stream()
+                .anyMatch(own -> key.equals(RouteKey.LIFT) ? later.lifts(own) : own.hides(key));
+    }
+
+    /** Returns whether it keeps later rules from setting a key. */
+    public boolean lifts(RouteKey<?> key) {
+        List<String> lifted = find(RouteKey.LIFT);
+        return lifted != null && lifted.contains(key.name());
+    }
+
+    /** Returns its pattern and conditions, without secrets. */
+    @Override
+    public String toString() {
+        return conditions.isEmpty() ? pattern.toString() : pattern + ", " + conditions;
+    }
+}

@@ -1,0 +1,183 @@
+package io.neurocache.edge.config;
+
+import io.neurocache.edge.config.Combination.Matched;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of a site, or the general ones. Finds the route of a request.
+ *
+ * <p>A request is matched against every rule. Combining those that match costs far more than a hit,
+ * so the results are kept in a tree: each matching rule leads one node down. Clients can reach
+ * exponentially many nodes, so the tree is dropped when it is full.
+ *
+ * <p>Safe from any thread. Takes no lock once a combination is known.
+ */
+final class RuleList {
+    /** The maximum number of nodes for each rule. Ordinary requests need one or two. */
+    static final int MAX_NODES_PER_RULE = 16;
+
+    private final List<Rule> rules;
+    private final String host;
+    private final ToIntFunction<String> series;
+    private volatile Node root = new Node(null, null);
+
+    /** Guarded by this. */
+    private int nodeCount;
+
+    /** The rules that have matched so far: those of its parent, and one more. */
+    private static final class Node {
+        final @Nullable Node parent;
+        final @Nullable Matched last;
+        volatile Node[] children = {};
+        volatile @Nullable Route route;
+
+        Node(@Nullable Node parent, @Nullable Matched last) {
+            this.parent = parent;
+            this.last = last;
+        }
+    }
+
+    /**
+     * Creates a list.
+     *
+     * @param host the first host of the site; empty for the general rules
+     * @param series returns the number under which the requests for a name are counted
+     */
+    RuleList(List<Rule> rules, String host, ToIntFunction<String> series) {
+        this.rules = rules;
+        this.host = host;
+        this.series = series;
+    }
+
+    List<Rule> rules() {
+        return rules;
+    }
+
+    /** Returns the route of a request, or null if no rule gives it an origin or a redirect. */
+    @Nullable Route match(String authority, UrlPath path, RequestHead request) {
+        Route route = match(authority, path, request, List.of());
+        UrlChange rewrite = route == null ? null : route.rewrite();
+        if (route == null || rewrite == null) {
+            return route;
+        }
+        // A rewrite gives a page of the origin a second URL. The restrictions of the first apply.
+        String target = rewrite.apply(path.target());
+        RequestHead rewritten =
+                new RequestHead(
+                        request.method(),
+                        request.scheme(),
+                        request.authority(),
+                        target,
+                        request.fields());
+        Route direct = match(authority, UrlPath.of(target), rewritten, List.of());
+        return direct == null
+                        || direct.restrictions().isEmpty()
+                        || direct.rewrite() != null
+                        || Collections.disjoint(direct.origins(), route.origins())
+                ? route
+                : match(authority, path, request, direct.restrictions());
+    }
+
+    /** Matches all rules. Those that are given count as possible matches at least. */
+    private @Nullable Route match(
+            String authority, UrlPath path, RequestHead request, List<Rule> possible) {
+        Node node = root;
+        for (int index = 0; index < rules.size(); index++) {
+            Rule rule = rules.get(index);
+            Match match = rule.match(authority, path, request);
+            if (match != Match.NONE) {
+                node = child(node, rule, match);
+            } else if (possible.contains(rule)) {
+                node = child(node, rule, Match.POSSIBLE);
+            }
+        }
+        Route route = node.route;
+        if (route == null) {
+            List<Matched> matched = new ArrayList<>();
+            for (Node each = node; each != null && each.last != null; each = each.parent) {
+                matched.add(each.last);
+            }
+            route = new Route(new Combination(matched.reversed()), null, host, series);
+            node.route = route;
+        }
+        return route.hasDestination() ? route : null;
+    }
+
+    private Node child(Node parent, Rule rule, Match match) {
+        for (Node child : parent.children) {
+            Matched last = child.last;
+            if (last != null && last.rule().equals(rule) && last.match() == match) {
+                return child;
+            }
+        }
+        return add(new Node(parent, new Matched(rule, match)), parent);
+    }
+
+    /** Adds a node. Two threads may add equal ones, of which the second is never found again. */
+    private synchronized Node add(Node child, Node parent) {
+        if (++nodeCount > MAX_NODES_PER_RULE * rules.size()) {
+            root = new Node(null, null);
+            nodeCount = 0;
+        }
+        Node[] children = Arrays.copyOf(parent.children, parent.children.length + 1);
+        children[children.length - 1] = child;
+        parent.children = children;
+        return child;
+    }
+
+    /** Returns the normalizers that requests for a URL may have, whatever their fields are. */
+    List<KeyNormalizer> normalizers(String authority, UrlPath path) {
+        List<Rule> matching =
+                rules.stream()
+                        .filter(rule ->
+                                rule.conditions().allowHost(authority)
+                                        && rule.pattern().matches(path.literal()))
+                        .toList();
+        List<KeyNormalizer> normalizers = new ArrayList<>();
+        for (List<KeyNormalizer.Parameters> ignored : values(matching, RouteKey.IGNORE_QUERY)) {
+            for (boolean sorts : values(matching, RouteKey.SORT_QUERY)) {
+                for (String shared : values(matching, RouteKey.SHARE_HOSTS)) {
+                    normalizers.add(new KeyNormalizer(ignored, sorts, shared));
+                }
+            }
+        }
+        return normalizers;
+    }
+
+    /** Returns the values that a key may have, if any of the rules with conditions may match. */
+    private static <T> Set<T> values(List<Rule> rules, RouteKey<T> key) {
+        Set<T> values = new LinkedHashSet<>();
+        for (Rule rule : rules) {
+            T value = rule.find(key);
+            if (value != null) {
+                values.add(value);
+                if (!rule.conditions().dependOnRequest()) {
+                    return values;
+                }
+            } else if (rule.lifts(key)) {
+                values.add(key.defaultValue());
+            }
+        }
+        values.add(key.defaultValue());
+        return values;
+    }
+
+    /** Returns the route of requests that only match a rule and those that cover it. */
+    Route routeOf(Rule rule) {
+        List<Matched> matched =
+                rules.stream()
+                        .filter(other -> other.covers(rule))
+                        .map(other -> new Matched(other, Match.CERTAIN))
+                        .toList();
+        return new Route(new Combination(matched), rule, host, series);
+    }
+}

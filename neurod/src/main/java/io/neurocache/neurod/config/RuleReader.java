@@ -1,0 +1,314 @@
+package io.neurocache.neurod.config;
+
+import io.neurocache.edge.config.AccessRules.RateLimit;
+import io.neurocache.edge.config.Conditions;
+import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.NamedPattern;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.http.Tokens;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/**
+ * Reads the rules of routes, sites and presets, and rejects keys that would have no effect. {@link
+ * RouteKey} defines the keys.
+ *
+ * <p>Confined to the thread that reads the configuration.
+ */
+final class RuleReader {
+    static final Glob EVERYTHING = Glob.of("**");
+
+    private static final List<String> CONDITION_KEYS =
+            List.of("host", "method", "header", "cookie", "query");
+
+    private static final String ACCESS_KEY = "aws_access_key_id";
+    private static final String SECRET_KEY = "aws_secret_access_key";
+    private static final String TOKEN = "aws_session_token";
+
+    private final String file;
+    private final ConfigErrors configErrors;
+    private int rateLimitCount;
+
+    RuleReader(String file, ConfigErrors configErrors) {
+        this.file = file;
+        this.configErrors = configErrors;
+    }
+
+    /** Returns the keys that all rules accept, after further ones. */
+    static List<String> keys(String... more) {
+        Stream<String> common =
+                RouteKey.all().stream()
+                        .filter(key -> !key.equals(RouteKey.SHARE_HOSTS))
+                        .map(RouteKey::name);
+        return Stream.concat(Stream.concat(Stream.of(more), common), Stream.of("s3-credentials"))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the same for rules with conditions. */
+    static List<String> routeKeys(String... more) {
+        return keys(Stream.concat(Stream.of(more), CONDITION_KEYS.stream()).toArray(String[]::new));
+    }
+
+    /** Reads the list under a key. Each route is a mapping with some known keys. */
+    List<Rule> list(
+            YamlMapping parent,
+            String key,
+            List<String> known,
+            Function<YamlMapping, List<Rule>> reader) {
+        List<Rule> rules = new ArrayList<>();
+        Node node = parent.node(key);
+        if (node instanceof SequenceNode sequence) {
+            for (Node item : sequence.getValue()) {
+                YamlMapping mapping = YamlMapping.of(file, configErrors, item, "a route", known);
+                if (mapping != null) {
+                    rules.addAll(reader.apply(mapping));
+                }
+            }
+        } else if (node != null) {
+            parent.addAtValue(
+                    key, key + " must be a list of routes, not " + YamlMapping.describe(node));
+        }
+        return rules;
+    }
+
+    /**
+     * Reads the routes of a site or preset.
+     *
+     * @param source returns where a route is defined
+     */
+    List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
+        return list(
+                site,
+                "routes",
+                routeKeys("path"),
+                mapping -> {
+                    if (!mapping.has("path") && CONDITION_KEYS.stream().noneMatch(mapping::has)) {
+                        mapping.addAtStart(
+                                "a route needs a condition, such as a path or a cookie; settings"
+                                        + " for all go to the site");
+                    }
+                    return List.of(route(mapping, "path", source.apply(mapping)));
+                });
+    }
+
+    /** Reads a route. If there are errors, the result is incomplete. */
+    Rule route(YamlMapping mapping, String pathKey, Rule.Source source) {
+        Glob path =
+                Objects.requireNonNullElse(
+                        mapping.string(pathKey, RuleReader::pattern), EVERYTHING);
+        String host = mapping.string("host", OriginsFile::host);
+        Conditions conditions =
+                (host == null ? Conditions.NONE : Conditions.ofHost(host))
+                        .and(Conditions.ofMethods(mapping.strings("method", Conditions::method)));
+        for (NamedPattern.Place place : NamedPattern.Place.values()) {
+            Conditions more =
+                    mapping.string(Tokens.lower(place.name()), text -> Conditions.of(place, text));
+            conditions = more == null ? conditions : conditions.and(more);
+        }
+        return read(mapping, new Rule(path, conditions, source));
+    }
+
+    /** Returns a rule with the keys of a mapping. If there are errors, it is incomplete. */
+    Rule read(YamlMapping mapping, Rule empty) {
+        int before = configErrors.count();
+        Rule rule = empty.withKeysOf(mapping);
+        List<OriginAddress> origins =
+                Objects.requireNonNullElse(rule.find(RouteKey.ORIGIN), List.of());
+        List<Integer> weights = rule.find(RouteKey.WEIGHTS);
+        if (weights != null
+                && !origins.isEmpty()
+                && configErrors.count() == before
+                && weights.size() != origins.size()) {
+            mapping.addAtValue(
+                    "weights",
+                    "weights must contain one number for each of the "
+                            + origins.size()
+                            + " origins");
+        }
+        for (RouteKey<?> key : RouteKey.all()) {
+            if (key.scope() == RouteKey.Scope.BESIDE_ORIGIN
+                    && mapping.has(key.name())
+                    && !mapping.has("origin")) {
+                mapping.addAtKey(key.name(), key.name() + " requires origin beside it");
+            }
+        }
+        if (rule.has(RouteKey.TTL) && rule.has(RouteKey.DEFAULT_TTL)) {
+            mapping.addAtKey("default-ttl", "default-ttl has no effect beside ttl; remove one");
+        }
+        if (mapping.has("ttl") && mapping.isText("cache", "off")) {
+            mapping.addAtKey("ttl", "ttl has no effect beside cache: off; remove one");
+        }
+        if (rule.has(RouteKey.ORIGIN) && rule.has(RouteKey.REDIRECT)) {
+            mapping.addAtKey(
+                    "origin",
+                    "origin has no effect beside redirect; give it to the routes that are served");
+        }
+        RateLimit limit = rule.find(RouteKey.RATE_LIMIT);
+        if (limit != null) {
+            rule =
+                    rule.with(
+                            RouteKey.RATE_LIMIT,
+                            new RateLimit(limit.requests(), limit.period(), ++rateLimitCount));
+        }
+        S3Access s3 = s3(mapping, origins);
+        return s3 == null ? rule : rule.with(RouteKey.S3, s3);
+    }
+
+    /** Adds an error for each route that other rules of its list keep from having an effect. */
+    void checkEffects(List<Rule> rules) {
+        for (int index = 0; index < rules.size(); index++) {
+            Rule rule = rules.get(index);
+            if (rule.source().preset().isEmpty() && !rule.source().isSite()) {
+                String error = error(rule, rules.subList(0, index), rules);
+                if (error != null) {
+                    configErrors.add(file + ":" + rule.source().line(), error);
+                }
+            }
+        }
+    }
+
+    private static @Nullable String error(Rule rule, List<Rule> earlier, List<Rule> all) {
+        String route = "the route for " + ConfigErrors.quoted(rule.pattern().pattern());
+        for (Rule first : earlier) {
+            for (RouteKey<?> key : first.covers(rule) ? rule.keys() : List.<RouteKey<?>>of()) {
+                if (first.hides(rule, key)) {
+                    return key.name()
+                            + " of "
+                            + route
+                            + " is never used, because the one in line "
+                            + first.source().line()
+                            + " matches the same requests and comes first; swap them";
+                }
+            }
+        }
+        List<Rule> covering = all.stream().filter(other -> other.covers(rule)).toList();
+        if (covering.stream()
+                .noneMatch(other -> other.has(RouteKey.ORIGIN) || other.has(RouteKey.REDIRECT))) {
+            return route + " needs an origin, because no route for all its requests has one";
+        }
+        Rule decider =
+                covering.stream()
+                        .filter(other -> other.has(RouteKey.CACHE) || other.lifts(RouteKey.CACHE))
+                        .findFirst()
+                        .orElse(rule);
+        boolean hasLifetime =
+                Stream.of(RouteKey.TTL, RouteKey.TTL_BY_STATUS, RouteKey.DEFAULT_TTL)
+                        .anyMatch(rule::has);
+        return hasLifetime
+                        && !decider.equals(rule)
+                        && Boolean.FALSE.equals(decider.find(RouteKey.CACHE))
+                ? "the lifetime of "
+                        + route
+                        + " is never used, because line "
+                        + decider.source().line()
+                        + " turns the cache off; add cache: on"
+                : null;
+    }
+
+    /** Parses the pattern of a path. Rejects regular expressions, which would match nothing. */
+    private static Glob pattern(String text) {
+        if (text.matches("[~^].*|.*[^\\\\]\\$|.*\\|.*")) {
+            throw new IllegalArgumentException(
+                    "is a regular expression; patterns are like " + fromExpression(text));
+        }
+        return Glob.of(text);
+    }
+
+    /** Returns the pattern for a common regular expression, or else examples. */
+    private static String fromExpression(String text) {
+        boolean isAnchored = text.startsWith("^");
+        boolean isClosed = text.endsWith("$");
+        String inner =
+                text.replaceFirst("^(~\\*? *)?\\^?", "")
+                        .replaceFirst("\\$$", "")
+                        .replaceAll("\\((\\?:)?([\\w|-]+)\\)", "{$2}")
+                        .replace('|', ',')
+                        .replaceAll("\\.[*+]", "**")
+                        .replaceAll("\\\\([./-])", "$1");
+        String pattern =
+                (isAnchored || inner.startsWith("/") ? "" : inner.startsWith(".") ? "*" : "**")
+                        + inner
+                        + (isClosed || inner.endsWith("**") ? "" : "**");
+        return pattern.matches("[\\w/.*{},-]+") ? pattern : "/img/** and *.{css,js}";
+    }
+
+    /** Reads the access to private buckets. */
+    private static @Nullable S3Access s3(YamlMapping mapping, List<OriginAddress> origins) {
+        String region = mapping.string("s3-region", text -> text);
+        Path file = mapping.string("s3-credentials", mapping::path);
+        if (region == null) {
+            if (mapping.has("s3-credentials")) {
+                mapping.addAtKey("s3-credentials", "s3-credentials requires s3-region");
+            }
+            return null;
+        }
+        if (origins.stream().anyMatch(origin -> origin.path().isEmpty())) {
+            mapping.addAtKey(
+                    "s3-region",
+                    "with s3-region, the origin must name the bucket: https://HOST/BUCKET");
+        }
+        if (mapping.has("s3-credentials") && file == null) {
+            return null;
+        }
+        try {
+            Map<String, String> values = file == null ? environment() : credentials(file);
+            String accessKey = values.getOrDefault(ACCESS_KEY, "");
+            String secretKey = values.getOrDefault(SECRET_KEY, "");
+            if (accessKey.isEmpty() || secretKey.isEmpty()) {
+                mapping.addAtKey(
+                        file == null ? "s3-region" : "s3-credentials",
+                        file == null
+                                ? "s3-region requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                                        + " in the environment, or s3-credentials"
+                                : file + " must contain " + ACCESS_KEY + " and " + SECRET_KEY);
+                return null;
+            }
+            return new S3Access(region, accessKey, secretKey, values.getOrDefault(TOKEN, ""));
+        } catch (IOException e) {
+            mapping.addAtValue("s3-credentials", "cannot read " + file);
+        } catch (IllegalArgumentException e) {
+            mapping.addAtKey("s3-region", String.valueOf(e.getMessage()));
+        }
+        return null;
+    }
+
+    private static Map<String, String> environment() {
+        Map<String, String> values = new HashMap<>();
+        for (String name : List.of(ACCESS_KEY, SECRET_KEY, TOKEN)) {
+            String value = System.getenv(name.toUpperCase(Locale.ROOT));
+            values.put(name, value == null ? "" : value);
+        }
+        return values;
+    }
+
+    /** Reads the first profile of a file in the format of {@code ~/.aws/credentials}. */
+    private static Map<String, String> credentials(Path file) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        for (String line : Files.readAllLines(file)) {
+            int equals = line.indexOf('=');
+            if (line.startsWith("[") && !values.isEmpty()) {
+                break;
+            }
+            if (equals > 0 && !line.startsWith("#")) {
+                values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
+            }
+        }
+        return values;
+    }
+}
