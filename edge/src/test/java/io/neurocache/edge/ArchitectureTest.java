@@ -47,7 +47,7 @@ class ArchitectureTest {
                     client: http config insight tls
                     store: http rules coherence config insight eviction catalog
                     upstream: http rules coherence config insight exchange tls catalog client
-                    compression: rules coherence insight store
+                    compression: http rules coherence insight store
                     fill: http rules coherence config insight exchange explain client store \
                           upstream compression
                     cache: http rules coherence config insight exchange traffic explain catalog client \

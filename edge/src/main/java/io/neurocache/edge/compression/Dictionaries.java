@@ -2,6 +2,7 @@ package io.neurocache.edge.compression;
 
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.DictionaryRules;
 import io.neurocache.edge.store.ResponseStore;
@@ -79,7 +80,11 @@ final class Dictionaries {
                     deltas.add(delta);
                 }
             } catch (IOException e) {
-                LOG.warn("{} is not sent as a difference to {}", key, version.key(), e);
+                LOG.warn(
+                        "{} is not sent as a difference to {}",
+                        UrlText.of(key),
+                        UrlText.of(version.key()),
+                        e);
             }
         }
         return deltas;

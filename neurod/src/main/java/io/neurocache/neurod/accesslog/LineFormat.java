@@ -6,15 +6,15 @@ import io.neurocache.edge.exchange.FinishedResponse;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.neurod.accesslog.LineBuffer.Escaping;
 import io.neurocache.neurod.config.AccessLogSettings;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes a response as a line of the access log. Values of query parameters that usually hold
- * secrets are replaced. Stateless; safe from any thread.
+ * Writes a response as a line of the access log. URLs are written without secrets. Stateless; safe
+ * from any thread.
  */
 enum LineFormat {
     /** One JSON object; all fields are always present and in the same order. */
@@ -70,23 +70,6 @@ enum LineFormat {
     private static final DateTimeFormatter CLF =
             DateTimeFormatter.ofPattern("dd/MMM/uuuu:HH:mm:ss xx", Locale.ENGLISH);
 
-    private static final List<String> SECRETS =
-            List.of(
-                    "access_token",
-                    "api_key",
-                    "apikey",
-                    "auth",
-                    "code",
-                    "key",
-                    "pass",
-                    "password",
-                    "secret",
-                    "sig",
-                    "signature",
-                    "token",
-                    "x-amz-security-token",
-                    "x-amz-signature");
-
     static LineFormat of(AccessLogSettings.Format format) {
         return switch (format) {
             case JSON -> JSON;
@@ -135,31 +118,7 @@ enum LineFormat {
         to.add(text, 0, text.length(), escaping);
     }
 
-    /** Appends a URI without the secrets in its query. */
     private static void uri(LineBuffer to, String uri, Escaping escaping) {
-        int written = 0;
-        int start = uri.indexOf('?') + 1;
-        while (start > 0) {
-            int next = uri.indexOf('&', start);
-            int end = next < 0 ? uri.length() : next;
-            int equals = uri.indexOf('=', start);
-            if (equals > 0 && equals < end && isSecret(uri, start, equals)) {
-                to.add(uri, written, equals + 1, escaping).add("REDACTED");
-                written = end;
-            }
-            start = next + 1;
-        }
-        to.add(uri, written, uri.length(), escaping);
-    }
-
-    private static boolean isSecret(String uri, int start, int end) {
-        for (int index = 0; index < SECRETS.size(); index++) {
-            String name = SECRETS.get(index);
-            if (name.length() == end - start
-                    && uri.regionMatches(true, start, name, 0, name.length())) {
-                return true;
-            }
-        }
-        return false;
+        text(to, UrlText.of(uri), escaping);
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.neurod.json.JsonFields;
@@ -202,7 +203,9 @@ final class CatalogApi {
     private static byte[] render(
             String key, List<CacheEntry> found, CacheInspector.@Nullable StoredObject here) {
         JsonFields fields =
-                found.isEmpty() ? new JsonFields().text("key", key) : entry(found.getFirst());
+                found.isEmpty()
+                        ? new JsonFields().text("key", UrlText.of(key))
+                        : entry(found.getFirst());
         if (here == null) {
             return fields.json("here", "null").bytes();
         }
@@ -219,7 +222,9 @@ final class CatalogApi {
         // The value comes from another member. This runs on Raft's event loop and must not fail.
         long expires = Math.min(entry.object().expires(), Long.MAX_VALUE / MILLIS_PER_SECOND);
         return new JsonFields()
-                .text("key", new String(key.backing(), key.offset(), key.length(), UTF_8))
+                .text(
+                        "key",
+                        UrlText.of(new String(key.backing(), key.offset(), key.length(), UTF_8)))
                 .number("size", entry.object().size())
                 .number("requests", entry.accessCount())
                 .number("expires_ms", expires * MILLIS_PER_SECOND)

@@ -3,6 +3,7 @@ package io.neurocache.neurod.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.neurocache.edge.http.UrlText;
 import java.util.Collection;
 import java.util.Locale;
 
@@ -23,14 +24,17 @@ public final class JsonFields {
         return this;
     }
 
-    /** Adds a cache key, shortened if it is long. */
+    /** Adds a cache key without secrets, shortened if it is long. */
     public JsonFields key(String name, String value) {
         return text(name, cut(value));
     }
 
     /** Returns a cache key as {@link #key} writes it. */
     public static String cut(String key) {
-        return key.length() <= MAX_KEY_CHARS ? key : key.substring(0, MAX_KEY_CHARS - 1) + "…";
+        String shown = UrlText.of(key);
+        return shown.length() <= MAX_KEY_CHARS
+                ? shown
+                : shown.substring(0, MAX_KEY_CHARS - 1) + "…";
     }
 
     /** Adds an integer. */

@@ -1,0 +1,45 @@
+package io.neurocache.edge.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UrlTextTest {
+    @ParameterizedTest
+    @CsvSource({
+        "/a?v=1&token=abc&x, /a?v=1&token=REDACTED&x",
+        "/a?reset_TOKEN=a;b&b=1, /a?reset_TOKEN=REDACTED&b=1",
+        "/a?%74oken=abc, /a?%74oken=REDACTED",
+        "/a?licenseKey=abc&user[pwd]=d, /a?licenseKey=REDACTED&user[pwd]=REDACTED",
+        "/a?X-Amz-Credential=abc, /a?X-Amz-Credential=REDACTED",
+        "/a;jsessionid=abc/b;x=1?key=d, /a;jsessionid=REDACTED/b;x=1?key=REDACTED",
+        "/a?b=1;token=abc, /a?b=REDACTED",
+        "/a?next=%2Fb%3Ftoken%3Dabc, /a?next=REDACTED",
+        "/a?t=3f2504e0-4f89-11d3-9a0c-0305e82c3301, /a?t=REDACTED",
+        "/a?9b2f6c1d7e3a4f58, /a?REDACTED",
+        "https://example.com/#access_token=abc, https://example.com/#access_token=REDACTED",
+        "https://ann:abc@example.com/a@b, https://REDACTED@example.com/a@b",
+    })
+    void secretsAreHidden(String url, String shown) {
+        assertEquals(shown, UrlText.of(url));
+        assertEquals(shown, UrlText.of(shown));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "?",
+                "/a?keyword=design&author=ann&zipcode=12345&token=",
+                "/a?utm_campaign=spring_sale_2026_newsletter&q=password",
+                "/app.9b2f6c1d7e3a4f58.js?v=9b2f6c1d7e3a4f58",
+                "https://example.com/@ann?to=ann@example.com",
+                "https://example.com?to=ann@example.com"
+            })
+    void otherUrlsStayAsTheyAre(String url) {
+        assertSame(url, UrlText.of(url));
+    }
+}
