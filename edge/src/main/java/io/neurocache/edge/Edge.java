@@ -176,7 +176,6 @@ public final class Edge implements LocalCache, AutoCloseable {
         ServerLimits serverLimits =
                 new ServerLimits(
                         limits.maxHeaderBytes(),
-                        ServerLimits.defaults().fields(),
                         limits.maxUriBytes(),
                         Long.MAX_VALUE,
                         limits.maxConnections(),

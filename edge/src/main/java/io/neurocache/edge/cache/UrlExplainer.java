@@ -108,7 +108,7 @@ public final class UrlExplainer {
 
     /** Returns whether a text looks like a host and not like a word. */
     private static boolean isHost(String authority) {
-        return authority.matches("localhost(:\\d+)?|.*[.:\\]].*");
+        return authority.equals("localhost") || authority.contains(".") || authority.contains(":");
     }
 
     /** Returns scheme and host for a path: those that visitors use, with their port. */

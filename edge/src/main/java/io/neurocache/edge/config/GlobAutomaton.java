@@ -27,7 +27,9 @@ final class GlobAutomaton {
      */
     static final int MAX_STATES = 2048;
 
-    private static final int TABLE_CHARS = 128;
+    /** All that a field can contain. Each other character takes time for each state. */
+    private static final int TABLE_CHARS = 256;
+
     private static final int SKIP_STATES = 3;
 
     /** Stands for all characters beyond the tables, if the pattern names none of them. */

@@ -15,9 +15,9 @@ public enum Limit {
             32 << 10,
             1 << 10,
             1 << 20,
-            "Maximum size of a request's header fields, all together; above it 431. Too small"
-                    + " rejects browsers with many cookies; large values cost memory per"
-                    + " connection."),
+            "Maximum size of a request's header fields, all together; above it, or above 200 lines,"
+                + " 431. Too small rejects browsers with many cookies; large values cost memory per"
+                + " connection."),
     MAX_URI(
             "max-uri",
             Unit.BYTES,

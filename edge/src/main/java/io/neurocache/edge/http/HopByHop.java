@@ -1,6 +1,6 @@
 package io.neurocache.edge.http;
 
-import java.util.List;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -31,11 +31,12 @@ public final class HopByHop {
      * Connection lists. Host stays, because the message would change without it.
      */
     public static Fields endToEnd(Fields fields) {
-        List<String> connectionOptions = Tokens.list(fields, "Connection");
+        Set<String> listed = connectionOptions(fields);
         Fields.Builder kept = Fields.builder();
         for (int i = 0; i < fields.count(); i++) {
             String name = fields.name(i);
-            if (!isHopByHop(name) && !containsIgnoreCase(connectionOptions, name)) {
+            if (!isHopByHop(name)
+                    && (name.equalsIgnoreCase("Host") || !listed.contains(Tokens.lower(name)))) {
                 kept.add(name, fields.value(i));
             }
         }
@@ -61,19 +62,24 @@ public final class HopByHop {
         if (connection == null || connection.equalsIgnoreCase("keep-alive")) {
             return request;
         }
-        Fields.Builder kept = request.toBuilder();
-        for (String option : Tokens.list(request, "Connection")) {
-            if (!isHopByHop(option)
-                    && !FRAMING.contains(Tokens.lower(option))
-                    && !UpstreamFields.isProxyField(option)) {
-                kept.remove(option);
+        Set<String> listed = connectionOptions(request);
+        Fields.Builder kept = Fields.builder(request.count());
+        for (int i = 0; i < request.count(); i++) {
+            String lower = Tokens.lower(request.name(i));
+            if (!listed.contains(lower)
+                    || isHopByHop(lower)
+                    || FRAMING.contains(lower)
+                    || UpstreamFields.isProxyField(lower)) {
+                kept.add(request.name(i), request.value(i));
             }
         }
         return kept.build();
     }
 
-    private static boolean containsIgnoreCase(List<String> connectionOptions, String name) {
-        return !name.equalsIgnoreCase("Host")
-                && connectionOptions.stream().anyMatch(name::equalsIgnoreCase);
+    /** Returns the names that Connection lists, in lower case. */
+    private static Set<String> connectionOptions(Fields fields) {
+        Set<String> listed = new HashSet<>();
+        Tokens.list(fields, "Connection").forEach(name -> listed.add(Tokens.lower(name)));
+        return listed;
     }
 }

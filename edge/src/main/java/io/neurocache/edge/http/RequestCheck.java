@@ -16,6 +16,9 @@ public final class RequestCheck {
     public static final Rejected UNSUPPORTED_VERSION =
             new Rejected(505, "the HTTP version is not supported");
 
+    /** The number of field lines that a request may have; above it 431. */
+    public static final int MAX_FIELD_LINES = 200;
+
     private static final int BAD_REQUEST = 400;
     private static final int MAX_METHOD_CHARS = 32;
 
@@ -42,13 +45,8 @@ public final class RequestCheck {
      *
      * @param maxTargetChars length of the target; above it 414
      * @param maxFieldsBytes size of all field lines; above it 431
-     * @param maxFieldLines number of field lines; above it 431
      */
-    public record Limits(int maxTargetChars, int maxFieldsBytes, int maxFieldLines) {
-
-        /** 8 KiB of target, 32 KiB of fields, 128 lines. */
-        public static final Limits DEFAULT = new Limits(8 * 1024, 32 * 1024, 128);
-    }
+    public record Limits(int maxTargetChars, int maxFieldsBytes) {}
 
     /** The result of the check. */
     public sealed interface Result {}
@@ -102,7 +100,7 @@ public final class RequestCheck {
         if (received.target().length() > limits.maxTargetChars()) {
             return new Rejected(414, "the request target is too long");
         }
-        if (received.fields().count() > limits.maxFieldLines()) {
+        if (received.fields().count() > MAX_FIELD_LINES) {
             return new Rejected(431, "the request has too many field lines");
         }
         return received.fields().sizeBytes() > limits.maxFieldsBytes()

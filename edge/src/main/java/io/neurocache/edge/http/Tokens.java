@@ -168,10 +168,15 @@ public final class Tokens {
     public static void forEachElement(String value, Consumer<String> visitor) {
         int start = 0;
         int at = 0;
+        boolean mayQuote = true;
         while (at < value.length()) {
             char c = value.charAt(at);
-            if (c == '"') {
-                at = afterQuoted(value, at);
+            if (c == '"' && mayQuote) {
+                int end = afterQuoted(value, at);
+                // All quotes after an unclosed one are escaped. Searching again for each of them
+                // would take quadratic time.
+                mayQuote = end > at + 1;
+                at = end;
                 continue;
             }
             if (c == ',') {

@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.Http1Message.Rejected;
 import java.nio.charset.StandardCharsets;
@@ -263,7 +264,7 @@ final class HeadParser {
             }
         }
         fieldCount++;
-        if (fieldCount > limits.fields()) {
+        if (fieldCount > RequestCheck.MAX_FIELD_LINES) {
             reject(431, "too many fields");
             return;
         }

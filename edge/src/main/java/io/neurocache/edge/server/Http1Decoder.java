@@ -3,7 +3,9 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -11,8 +13,10 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.Http1Message.Rejected;
 import io.neurocache.edge.server.Http1Message.Request;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,8 @@ final class Http1Decoder extends HttpRequestDecoder {
     private static final int MAX_AHEAD_BYTES = 64 << 10;
     private static final int MAX_CHUNK_BYTES = 64 << 10;
 
+    private static final byte LF = '\n';
+
     /** What the connection is ready for. */
     interface Demand {
         /** Whether the next request may be decoded. */
@@ -43,6 +49,14 @@ final class Http1Decoder extends HttpRequestDecoder {
     private final String scheme;
     private final ServerLimits limits;
     private boolean inBody;
+    private boolean inTrailers;
+
+    /** The length of a line of a chunked body that has no end yet; 0 if there is none. */
+    private int unfinishedBytes;
+
+    /** How much of that line is known to have no end. */
+    private int scannedBytes;
+
     private boolean discarding;
     private boolean decoding;
     private boolean webSocket;
@@ -152,10 +166,56 @@ final class Http1Decoder extends HttpRequestDecoder {
 
     private void decodeBody(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
-        super.decode(ctx, in, out);
-        if (!out.isEmpty() && out.getLast() instanceof LastHttpContent) {
-            inBody = false;
+        int start = in.readerIndex();
+        // Netty searches a line from its start each time, and copies a value for each fold. Both
+        // would take quadratic time. Only Netty checks the length of the line, so it must get to
+        // see it now and then.
+        if (in.readableBytes() < 2 * unfinishedBytes
+                && in.indexOf(start + scannedBytes, in.writerIndex(), LF) < 0) {
+            scannedBytes = in.readableBytes();
+            return;
         }
+        if (inTrailers && hasFoldedLine(in)) {
+            LastHttpContent failed = new DefaultLastHttpContent();
+            failed.setDecoderResult(
+                    DecoderResult.failure(new DecoderException("a folded trailer")));
+            discarding = true;
+            in.skipBytes(in.readableBytes());
+            out.add(failed);
+            return;
+        }
+        super.decode(ctx, in, out);
+        unfinishedBytes = out.isEmpty() && in.readerIndex() == start ? in.readableBytes() : 0;
+        scannedBytes = unfinishedBytes;
+        if (out.isEmpty()) {
+            inTrailers |= isLastChunk(in, start);
+        } else if (out.getLast() instanceof LastHttpContent) {
+            inBody = false;
+            inTrailers = false;
+        }
+    }
+
+    /** Returns whether the line that was read from an index has the chunk size 0. */
+    private static boolean isLastChunk(ByteBuf in, int start) {
+        int at = start;
+        while (at < in.readerIndex() && in.getByte(at) == '0') {
+            at++;
+        }
+        return at > start && at < in.readerIndex() && !HexFormat.isHexDigit(in.getByte(at));
+    }
+
+    /** Returns whether a trailer is continued on another line (RFC 9112 §5.2). */
+    private static boolean hasFoldedLine(ByteBuf in) {
+        int line = in.readerIndex();
+        while (line < in.writerIndex()) {
+            if (Tokens.isBlank(in.getByte(line))) {
+                return true;
+            }
+            int end = in.indexOf(line, in.writerIndex(), LF);
+            // An empty line ends the trailers.
+            line = end <= line + 1 ? in.writerIndex() : end + 1;
+        }
+        return false;
     }
 
     private void decodeHead(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)

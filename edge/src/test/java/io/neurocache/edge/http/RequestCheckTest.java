@@ -8,6 +8,7 @@ import io.neurocache.edge.http.RequestCheck.Accepted;
 import io.neurocache.edge.http.RequestCheck.Limits;
 import io.neurocache.edge.http.RequestCheck.Received;
 import io.neurocache.edge.http.RequestCheck.Rejected;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestCheckTest {
 
     private static RequestCheck.Result check(Received received) {
-        return RequestCheck.check(received, Limits.DEFAULT);
+        return RequestCheck.check(received, new Limits(8 << 10, 32 << 10));
     }
 
     private static Received h1(String method, String target, String... fields) {
@@ -324,9 +325,11 @@ class RequestCheckTest {
 
     @Test
     void limitsTheSizeOfAHead() {
-        Limits small = new Limits(10, 30, 2);
+        Limits small = new Limits(10, 30);
         assertEquals(414, status(h1("GET", "/0123456789", "Host", "a"), small));
-        assertEquals(431, status(h1("GET", "/", "Host", "a", "B", "c", "D", "e"), small));
+        String[] lines = new String[2 * (RequestCheck.MAX_FIELD_LINES + 1)];
+        Arrays.fill(lines, "a");
+        assertEquals(431, status(h1("GET", "/", lines), new Limits(10, 32 << 10)));
         assertEquals(431, status(h1("GET", "/", "Host", "a", "B", "c".repeat(30)), small));
         assertInstanceOf(Accepted.class, RequestCheck.check(h1("GET", "/", "Host", "a"), small));
     }

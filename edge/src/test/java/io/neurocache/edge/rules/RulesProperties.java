@@ -177,7 +177,7 @@ class RulesProperties {
         RequestCheck.Result result =
                 RequestCheck.check(
                         new RequestCheck.Received(httpVersion, "http", method, target, "", fields),
-                        RequestCheck.Limits.DEFAULT);
+                        new RequestCheck.Limits(8 << 10, 32 << 10));
         if (result instanceof RequestCheck.Accepted(RequestHead head, long _)) {
             assertTrue(head.target().startsWith("/") || head.target().equals("*"));
             assertTrue(head.fields().count("Host") <= 1);

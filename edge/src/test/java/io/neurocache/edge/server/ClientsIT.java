@@ -72,7 +72,6 @@ final class ClientsIT {
     private static ServerLimits withLongTimeouts(ServerLimits limits) {
         return new ServerLimits(
                 limits.headerBytes(),
-                limits.fields(),
                 limits.uriBytes(),
                 limits.bodyBytes(),
                 limits.connections(),

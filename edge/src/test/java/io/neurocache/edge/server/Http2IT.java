@@ -30,7 +30,7 @@ final class Http2IT {
     @BeforeEach
     void start() throws IOException {
         Leaks.watch();
-        ServerLimits limits = new ServerLimits(4 << 10, 200, 2 << 10, 1 << 20, 100, 100, 500);
+        ServerLimits limits = new ServerLimits(4 << 10, 2 << 10, 1 << 20, 100, 100, 500);
         server =
                 new TestServer(o ->
                         o.withLimits(limits)

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the dashboard's static files from the class path. Assets have a content hash in their name
@@ -29,8 +29,6 @@ final class Dashboard {
     private static final String SIGN_IN = "sign-in.html";
     private static final Pattern FILE =
             Pattern.compile("(assets/)?[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
-
-    private static final Pattern NOT_ACCEPTABLE = Pattern.compile("[qQ]=0(\\.0*)?");
 
     private static final Map<String, String> TYPES =
             Map.of(
@@ -124,32 +122,18 @@ final class Dashboard {
 
     private String encoding(Exchange exchange, String name) {
         return encoding(
-                exchange.request().fields().combined("Accept-Encoding"),
+                exchange.request().fields(),
                 encoding -> file(name + "." + suffix(encoding)).isPresent());
     }
 
     /** Returns the best encoding that the client accepts and the build contains, or "". */
-    static String encoding(@Nullable String accepted, Predicate<String> isAvailable) {
+    static String encoding(Fields request, Predicate<String> isAvailable) {
         for (String encoding : new String[] {"br", "gzip"}) {
-            if (accepted != null && accepts(accepted, encoding) && isAvailable.test(encoding)) {
+            if (AcceptEncoding.weight(request, encoding) > 0 && isAvailable.test(encoding)) {
                 return encoding;
             }
         }
         return "";
-    }
-
-    /** RFC 9110 §12.5.3: an asterisk matches every encoding that is not listed. */
-    private static boolean accepts(String accepted, String encoding) {
-        boolean acceptsOthers = false;
-        for (String each : accepted.split(",", -1)) {
-            String[] parts = each.trim().split("\\s*;\\s*", -1);
-            boolean isAccepted = parts.length < 2 || !NOT_ACCEPTABLE.matcher(parts[1]).matches();
-            if (parts[0].equalsIgnoreCase(encoding)) {
-                return isAccepted;
-            }
-            acceptsOthers |= parts[0].equals("*") && isAccepted;
-        }
-        return acceptsOthers;
     }
 
     private static String suffix(String encoding) {

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.edge.http.Fields;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,7 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DashboardTest {
     private static String chosen(@Nullable String accepted) {
-        return Dashboard.encoding(accepted, _ -> true);
+        return Dashboard.encoding(
+                accepted == null ? Fields.EMPTY : Fields.of("Accept-Encoding", accepted),
+                _ -> true);
     }
 
     @Test
@@ -59,7 +62,8 @@ class DashboardTest {
 
     @Test
     void choosesOnlyEncodingsInTheBuild() {
-        assertEquals("gzip", Dashboard.encoding("br, gzip", "gzip"::equals));
-        assertEquals("", Dashboard.encoding("br, gzip", _ -> false));
+        Fields both = Fields.of("Accept-Encoding", "br, gzip");
+        assertEquals("gzip", Dashboard.encoding(both, "gzip"::equals));
+        assertEquals("", Dashboard.encoding(both, _ -> false));
     }
 }
