@@ -17,6 +17,15 @@ export function purgeName(key: string): string {
     return key.replace(/^https?:(?=\/\/)/i, "");
 }
 
+/**
+ * Returns the part of a key before the first secret that the node has hidden; null if the key is
+ * complete. Such a key names no object, so actions can only use this prefix.
+ */
+export function visiblePrefix(key: string): string | null {
+    const hidden = key.indexOf("REDACTED");
+    return hidden < 0 ? null : key.slice(0, hidden);
+}
+
 function numberOrNull(value: unknown): number | null {
     return typeof value === "number" && Number.isFinite(value) ? value : null;
 }
@@ -36,7 +45,9 @@ export function readObject(value: unknown): CachedObject | null {
 
 export function readObjects(value: Readonly<Record<string, unknown>>): CachedObject[] {
     const list = Array.isArray(value.objects) ? value.objects : [];
-    return list.map(readObject).filter((object) => object !== null);
+    const objects = list.map(readObject).filter((object) => object !== null);
+    // Keys that differ only in hidden secrets look the same.
+    return objects.filter((object, at) => objects.findIndex((o) => o.key === object.key) === at);
 }
 
 /** The copy of an object on the node that serves the page. */

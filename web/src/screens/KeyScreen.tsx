@@ -24,6 +24,7 @@ import {
     purgeName,
     readLocalCopy,
     readObject,
+    visiblePrefix,
 } from "../domain/objects";
 import {
     useCanModify,
@@ -42,11 +43,13 @@ export function KeyScreen({ name }: { name: string }) {
     const view = useView();
     const canModify = useCanModify();
     const [action, setAction] = useState<Action | null>(null);
-    const isLive = view.source.kind === "live" && view.isLive;
+    const prefix = visiblePrefix(name);
+    const isLive = view.source.kind === "live" && view.isLive && prefix === null;
     const path = isLive ? `/admin/object?key=${encodeURIComponent(name)}` : null;
     const resource = useResource(path, REFRESH_MS);
     const object = readObject(resource.data);
     const history = useHistoryOf(name);
+    const removal = prefix === null ? purge("key", name) : purge("prefix", prefix);
     return (
         <>
             <div className="title-row">
@@ -54,10 +57,12 @@ export function KeyScreen({ name }: { name: string }) {
                 <h1 className="key-title">{name}</h1>
                 {canModify ? (
                     <div className="end">
-                        <button type="button" onClick={() => setAction(prefetch(name))}>
-                            Prefetch…
-                        </button>
-                        <button type="button" onClick={() => setAction(purge("key", name))}>
+                        {prefix === null ? (
+                            <button type="button" onClick={() => setAction(prefetch(name))}>
+                                Prefetch…
+                            </button>
+                        ) : null}
+                        <button type="button" onClick={() => setAction(removal)}>
                             Purge…
                         </button>
                     </div>

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -31,9 +32,13 @@ import java.util.function.Supplier;
 public final class Invalidator {
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Limits the keys of one purge if they are long. */
+    private static final int MAX_CHARS = 512 << 10;
+
     /** Keys that such requests changed and that peers may hold. Excess keys are dropped. */
     private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
 
+    private final AtomicInteger changedChars = new AtomicInteger();
     private final AtomicBoolean isPlanned = new AtomicBoolean();
     private volatile long lastNanos = System.nanoTime() - PAUSE_NANOS;
     private final Variants variants;
@@ -81,8 +86,10 @@ public final class Invalidator {
     }
 
     private void purgeSoon(EventLoop loop, String key) {
-        if (changedKeys.size() < Purge.MAX_NAMES) {
-            changedKeys.add(key);
+        if (changedKeys.size() < Purge.MAX_NAMES
+                && changedChars.get() < MAX_CHARS
+                && changedKeys.add(key)) {
+            changedChars.addAndGet(key.length());
         }
         if (isPlanned.compareAndSet(false, true)) {
             long wait = Math.max(0, lastNanos + PAUSE_NANOS - System.nanoTime());
@@ -99,7 +106,11 @@ public final class Invalidator {
         lastNanos = System.nanoTime();
         isPlanned.set(false);
         List<String> keys = changedKeys.stream().limit(Purge.MAX_NAMES).toList();
-        keys.forEach(changedKeys::remove);
+        for (String key : keys) {
+            if (changedKeys.remove(key)) {
+                changedChars.addAndGet(-key.length());
+            }
+        }
         if (!keys.isEmpty()) {
             cluster.purgeAsync(new Purge(Purge.Target.KEYS, keys, false));
         }

@@ -35,6 +35,9 @@ public final class Prefetcher {
     /** Names beyond this limit are dropped. Their objects are fetched on request. */
     private static final int MAX_WAITING = 10_000;
 
+    /** The limit that matters if names are long. */
+    private static final int MAX_WAITING_CHARS = 1 << 20;
+
     /** Low, so that origins have capacity for the misses of clients. */
     private static final int MAX_RUNNING = 8;
 
@@ -52,6 +55,7 @@ public final class Prefetcher {
     private final EdgeCounters counters;
     private final EventLoopGroup loops;
     private final Queue<String> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+    private final AtomicInteger waitingChars = new AtomicInteger();
     private final AtomicInteger running = new AtomicInteger();
 
     /**
@@ -81,7 +85,8 @@ public final class Prefetcher {
     /** Queues objects to be fetched. Does not block. */
     public void fetch(List<String> names) {
         for (String name : names) {
-            if (!waiting.offer(name)) {
+            if (waitingChars.addAndGet(name.length()) > MAX_WAITING_CHARS || !waiting.offer(name)) {
+                waitingChars.addAndGet(-name.length());
                 drop(name);
             }
         }
@@ -99,6 +104,7 @@ public final class Prefetcher {
                 // A name was added after the poll, when its thread may have found no free slot.
                 continue;
             }
+            waitingChars.addAndGet(-name.length());
             EventLoop loop = loops.next();
             try {
                 loop.execute(() -> fetch(name, loop));

@@ -1,5 +1,6 @@
 package io.neurocache.edge.compression;
 
+import io.neurocache.base.LruTable;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.http.UrlText;
@@ -14,9 +15,8 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,10 @@ final class Dictionaries {
     /** The versions that a browser may still have. */
     private static final int MAX_VERSIONS = 3;
 
-    private static final int MAX_PATTERNS = 4096;
+    /** Enough for about 2,500 patterns with all their versions. */
+    private static final int MAX_TABLE_BYTES = 2 << 20;
+
+    private static final int VERSION_BYTES = 48;
 
     /** Preparing a dictionary takes several times its size in memory. */
     private static final int MAX_BYTES = 4 << 20;
@@ -40,9 +43,8 @@ final class Dictionaries {
     private final ResponseStore store;
     private final Slab slab;
 
-    /** By site and pattern, the least recently used first. The versions are sorted by age. */
-    private final SequencedMap<String, List<Version>> versions =
-            new LinkedHashMap<>(16, 0.75f, true);
+    /** By site and pattern. The versions are sorted by age. */
+    private final LruTable<List<Version>> versions = new LruTable<>(MAX_TABLE_BYTES);
 
     private boolean isLoaded;
 
@@ -93,7 +95,7 @@ final class Dictionaries {
     /** Adds a version. Returns the others, the latest first. */
     private List<Version> add(String pattern, Version added) {
         String group = CacheKey.authority(added.key()) + pattern;
-        List<Version> known = versions.computeIfAbsent(group, _ -> new ArrayList<>());
+        List<Version> known = Objects.requireNonNullElseGet(versions.get(group), ArrayList::new);
         known.removeIf(version -> version.key().equals(added.key()));
         List<Version> others = List.copyOf(known);
         known.add(added);
@@ -101,9 +103,9 @@ final class Dictionaries {
         if (known.size() > MAX_VERSIONS) {
             known.removeLast();
         }
-        if (versions.size() > MAX_PATTERNS) {
-            versions.pollFirstEntry();
-        }
+        int bytes =
+                known.stream().mapToInt(each -> VERSION_BYTES + LruTable.bytesOf(each.key())).sum();
+        versions.put(group, known, bytes);
         return others;
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestHistory {
     /** How many keys are kept. */
-    public static final int MAX_KEYS = 10_000;
+    public static final int MAX_KEYS = 5_000;
 
     /** How many requests are kept for a key. */
     public static final int MAX_OUTCOMES = 90;

@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Safe from any thread; one thread takes keys. Recording one costs a lookup in a hash table.
  */
 final class ChangedKeys {
-    /** About 10 MB with keys of usual length. */
-    static final int MAX_KEYS = 65_536;
+    /** About 5 MB with keys of usual length. */
+    static final int MAX_KEYS = 32_768;
 
     /** The limit that matters if keys are long. */
-    static final long MAX_CHARS = 8L << 20;
+    static final long MAX_CHARS = 2L << 20;
 
     private final int maxKeys;
     private final Set<String> keys = ConcurrentHashMap.newKeySet();

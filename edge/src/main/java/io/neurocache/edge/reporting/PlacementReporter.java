@@ -36,6 +36,8 @@ final class PlacementReporter {
     private static final long BYTES_AT_ONCE = 8L << 20;
     private static final long LARGE_BYTES = 1L << 20;
     private static final int MAX_LARGE = 1024;
+    private static final int MAX_LARGE_WITH_LONG_KEYS = 64;
+    private static final int SHORT_KEY_CHARS = 512;
 
     private final ReportableObjects reportableObjects;
     private final Staged staged;
@@ -173,7 +175,9 @@ final class PlacementReporter {
         }
         if (reportableObjects.size(handle) > LARGE_BYTES) {
             reportableObjects.release(handle);
-            if (large.size() < MAX_LARGE) {
+            if (large.size() < MAX_LARGE
+                    && (key.length() <= SHORT_KEY_CHARS
+                            || large.size() < MAX_LARGE_WITH_LONG_KEYS)) {
                 large.add(key);
             } else {
                 changed.note(key);

@@ -27,8 +27,8 @@ final class ReportVerifier {
 
     private static final long WAIT_NANOS = WAIT.toNanos();
     private static final long ANSWER_NANOS = Duration.ofSeconds(30).toNanos();
-    private static final int MAX_KEYS = 16_384;
-    private static final int MAX_CHARS = 4 << 20;
+    private static final int MAX_KEYS = 8_192;
+    private static final int MAX_CHARS = 512 << 10;
     private static final int STEP_KEYS = 500;
 
     private final ReportableObjects reportableObjects;

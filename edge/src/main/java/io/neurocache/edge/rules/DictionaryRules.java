@@ -24,7 +24,7 @@ public final class DictionaryRules {
     /** A browser drops a dictionary when its response becomes stale. */
     private static final long MIN_LIFETIME_MILLIS = 3_600_000;
 
-    private static final int MAX_PATH_CHARS = 512;
+    private static final int MAX_KEY_CHARS = 512;
 
     /** The characters of a path that stand for themselves in a URL pattern. */
     private static final Pattern LITERAL = Pattern.compile("[\\w/.~%@-]+");
@@ -47,13 +47,13 @@ public final class DictionaryRules {
      * requested over https, as the RFC demands.
      */
     public static @Nullable String pattern(String key) {
-        if (!key.startsWith("https://")) {
+        if (!key.startsWith("https://") || key.length() > MAX_KEY_CHARS) {
             return null;
         }
         String target = CacheKey.target(key);
         int query = target.indexOf('?');
         String path = query < 0 ? target : target.substring(0, query);
-        if (path.length() > MAX_PATH_CHARS || !LITERAL.matcher(path).matches()) {
+        if (!LITERAL.matcher(path).matches()) {
             return null;
         }
         int name = path.lastIndexOf('/') + 1;

@@ -1,14 +1,13 @@
 package io.neurocache.neurod.events;
 
+import io.neurocache.base.LruTable;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.predict.prefetch.PrefetchCache;
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -18,7 +17,7 @@ import java.util.function.BiConsumer;
 final class ObjectEvents implements CacheObserver, EvictionListener {
     private static final int PER_SECOND = 50;
     private static final int MAX_NAMES = 4;
-    private static final int MAX_TRACKED_PREFETCHES = 4_096;
+    private static final int MAX_PREFETCHES_BYTES = 1 << 20;
     private static final double MICROS_PER_MILLI = 1_000;
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -32,15 +31,7 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
     private final ThreadLocal<Integer> evictionSample = ThreadLocal.withInitial(() -> 1);
 
     /** Start times of recent prefetches, by key; guarded by itself. */
-    private final Map<String, Long> startNanos =
-            new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-                    return size() > MAX_TRACKED_PREFETCHES;
-                }
-            };
+    private final LruTable<Long> startNanos = new LruTable<>(MAX_PREFETCHES_BYTES);
 
     /**
      * Creates the publisher.
@@ -123,7 +114,7 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
     void prefetchStarted(String key, float odds) {
         long now = System.nanoTime();
         synchronized (startNanos) {
-            startNanos.put(key, now);
+            startNanos.put(key, now, 2 * Long.BYTES);
         }
         int represented = prefetches.sample(now);
         if (represented > 0) {

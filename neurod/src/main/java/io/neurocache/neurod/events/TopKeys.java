@@ -17,7 +17,11 @@ import java.util.function.ObjIntConsumer;
 final class TopKeys {
     private static final int MAX_KEYS = 1_024;
 
+    /** The limit that matters if keys are long. */
+    private static final int MAX_CHARS = 256 << 10;
+
     private Map<String, int[]> counts = new HashMap<>();
+    private int chars;
 
     /** A key and its number of requests. */
     record KeyCount(String key, int count) {}
@@ -25,7 +29,8 @@ final class TopKeys {
     /** Counts a request for a key. */
     synchronized void add(String key) {
         int[] count = counts.get(key);
-        if (count == null && counts.size() < MAX_KEYS) {
+        if (count == null && counts.size() < MAX_KEYS && chars < MAX_CHARS) {
+            chars += key.length();
             count = new int[1];
             counts.put(key, count);
         }
@@ -51,6 +56,7 @@ final class TopKeys {
 
     private synchronized Map<String, int[]> swap() {
         Map<String, int[]> taken = counts;
+        chars = 0;
         counts = new HashMap<>();
         return taken;
     }

@@ -11,8 +11,13 @@ import java.util.Optional;
  * to the next consumer, except failures.
  *
  * @param week the agent's record; empty without an agent
+ * @param names of the keys in that record
  */
-record NotifyingEvents(Events next, PredictionListener listener, Optional<SampledRecorder> week)
+record NotifyingEvents(
+        Events next,
+        PredictionListener listener,
+        Optional<SampledRecorder> week,
+        RecordedKeys names)
         implements Events {
     @Override
     public void responseSent(
@@ -24,7 +29,10 @@ record NotifyingEvents(Events next, PredictionListener listener, Optional<Sample
             int secondsFresh,
             int waitedMicros) {
         if (week.isPresent()) {
-            week.get().append(new AccessRecord(millis, 0, key, bytes, how, waitedMicros));
+            week.get()
+                    .append(
+                            new AccessRecord(
+                                    millis, 0, names.apply(key), bytes, how, waitedMicros));
         }
         if (how == ResponseKind.FAILED) {
             return;

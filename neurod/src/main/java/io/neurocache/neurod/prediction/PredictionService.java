@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PredictionService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PredictionService.class);
-    private static final int TRACKED_PAGES = 2_048;
+    private static final int LINKS_BYTES = 4 << 20;
 
     /**
      * Maximum share of one core for learning, so that the edge keeps most of a two-core machine.
@@ -85,7 +85,9 @@ public final class PredictionService implements AutoCloseable {
         this.week = week;
         this.eventConsumer =
                 new EventConsumer(
-                        ring, new NotifyingEvents(predictionPipeline, predictionListener, week));
+                        ring,
+                        new NotifyingEvents(
+                                predictionPipeline, predictionListener, week, new RecordedKeys()));
         this.cluster = cluster;
         this.configuredMode = prefetchMode;
         this.prefetchMode = prefetchMode;
@@ -114,8 +116,9 @@ public final class PredictionService implements AutoCloseable {
             PredictionListener predictionListener)
             throws IOException {
         EventRing ring = requests.ring();
-        AccessRecorder recorder = AccessRecorder.open(record, RecordLimits.DEFAULT);
-        PageLinks links = new PageLinks(TRACKED_PAGES);
+        AccessRecorder recorder =
+                AccessRecorder.open(record, RecordLimits.DEFAULT, new RecordedKeys());
+        PageLinks links = new PageLinks(LINKS_BYTES);
         Optional<BackgroundModel> model =
                 ServiceLoader.load(BackgroundModel.Provider.class)
                         .findFirst()

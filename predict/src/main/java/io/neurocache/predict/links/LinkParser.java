@@ -32,7 +32,7 @@ public final class LinkParser {
      */
     public record Limits(int bytes, int links, int urlLength) {
         /** Covers the head and the visible part of most pages. */
-        public static final Limits DEFAULT = new Limits(128 << 10, 64, 2_048);
+        public static final Limits DEFAULT = new Limits(128 << 10, 64, 512);
 
         /** Validates the ranges. */
         public Limits {

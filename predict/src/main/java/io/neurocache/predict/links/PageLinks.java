@@ -1,13 +1,10 @@
 package io.neurocache.predict.links;
 
-import io.neurocache.base.Check;
+import io.neurocache.base.LruTable;
 import io.neurocache.predict.nextkey.CandidateCollector;
 import io.neurocache.predict.nextkey.CandidateSource;
 import io.neurocache.predict.nextkey.ClientPosition;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,28 +20,25 @@ public final class PageLinks implements CandidateSource {
     private static final int MAX_LINKS = 64;
     private static final int DEPTHS = 4;
 
-    private final int capacity;
-    private final Map<String, List<Link>> linksByPage;
+    private static final int LINK_BYTES = 28;
+
+    private final LruTable<List<Link>> linksByPage;
 
     /**
      * Creates an empty source.
      *
-     * @param capacity maximum number of pages and style sheets; the least recently used is dropped
+     * @param maxBytes maximum size of the links; the least recently used page is dropped
      */
-    public PageLinks(int capacity) {
-        Check.argument(capacity > 0, "capacity must be positive", capacity);
-        this.capacity = capacity;
-        this.linksByPage = new LinkedHashMap<>(64, .75f, true);
+    public PageLinks(int maxBytes) {
+        this.linksByPage = new LruTable<>(maxBytes);
     }
 
     /** Called after a page or style sheet has been filled; the targets of its links are keys. */
     public synchronized void filled(String key, List<Link> links) {
-        linksByPage.put(key, List.copyOf(links.subList(0, Math.min(links.size(), MAX_LINKS))));
-        if (linksByPage.size() > capacity) {
-            Iterator<String> leastRecent = linksByPage.keySet().iterator();
-            leastRecent.next();
-            leastRecent.remove();
-        }
+        List<Link> kept = List.copyOf(links.subList(0, Math.min(links.size(), MAX_LINKS)));
+        int bytes =
+                kept.stream().mapToInt(link -> LINK_BYTES + LruTable.bytesOf(link.target())).sum();
+        linksByPage.put(key, kept, bytes);
     }
 
     @Override

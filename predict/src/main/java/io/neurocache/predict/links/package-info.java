@@ -3,7 +3,7 @@
  * requested them.
  *
  * <pre>{@code
- * PageLinks links = new PageLinks(4_096);
+ * PageLinks links = new PageLinks(4 << 20);
  * Ranker ranker = new Ranker(RankerConfig.DEFAULT, List.of(links));
  * // When a fill of text/html or text/css ends:
  * LinkParser parser = new LinkParser(LinkParser.Limits.DEFAULT);

@@ -35,6 +35,12 @@ final class KeyTable {
 
     private static final int MAX_AGE = 1 << 30;
 
+    /** Each slot has room for so much of a key's name. */
+    private static final int SHORT_CHARS = 128;
+
+    /** What all longer names may have beyond that. A key without room has the empty name. */
+    private static final int MAX_LONG_CHARS = 1 << 20;
+
     private static final int HASH = 0;
     private static final int REQUESTS = 1;
     private static final int TRAITS = 2;
@@ -48,6 +54,7 @@ final class KeyTable {
     private float weight = 1;
     private float totalWeight = 1;
     private int requests;
+    private int longChars;
 
     /**
      * Creates an empty table.
@@ -101,7 +108,15 @@ final class KeyTable {
         int generation = generation(slot) % (GENERATIONS - 1) + 1;
         slots[slot * WORDS + TRAITS] =
                 ((long) directoryOf(key) << 32) | (generation << KIND_BITS) | resourceKind.number;
-        names[slot] = key;
+        String replaced = names[slot];
+        longChars -= replaced == null ? 0 : longCharsOf(replaced);
+        String name = longChars + longCharsOf(key) > MAX_LONG_CHARS ? "" : key;
+        longChars += longCharsOf(name);
+        names[slot] = name;
+    }
+
+    private static int longCharsOf(String key) {
+        return Math.max(0, key.length() - SHORT_CHARS);
     }
 
     private int directoryOf(String key) {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * from any thread; {@link #drain} must be called by one thread.
  */
 public final class EventRing implements Events {
+    /** Events with longer keys are ignored. That limits every table which keeps keys. */
+    public static final int MAX_KEY_CHARS = 512;
+
     private static final byte ARRIVED = 1;
     private static final byte STORED = 2;
     private static final byte FAILED = 3;
@@ -87,7 +90,7 @@ public final class EventRing implements Events {
             long size,
             int secondsFresh,
             int waitedMicros) {
-        long number = claim();
+        long number = claim(key);
         if (number >= 0) {
             int cell = (int) number & mask;
             clients[cell] = client;
@@ -102,7 +105,7 @@ public final class EventRing implements Events {
 
     @Override
     public void stored(String key, int id, long size) {
-        long number = claim();
+        long number = claim(key);
         if (number >= 0) {
             int cell = (int) number & mask;
             numbers[cell] = id;
@@ -131,10 +134,14 @@ public final class EventRing implements Events {
     }
 
     private void add(String key, byte event) {
-        long number = claim();
+        long number = claim(key);
         if (number >= 0) {
             publish(number, key, event);
         }
+    }
+
+    private long claim(String key) {
+        return key.length() > MAX_KEY_CHARS ? -1 : claim();
     }
 
     /** Claims a cell for the caller and returns its number, or -1 if the ring is full. */

@@ -1,22 +1,18 @@
 package io.neurocache.predict.pipeline;
 
+import io.neurocache.base.LruTable;
 import io.neurocache.predict.nextkey.ResourceKind;
 import io.neurocache.predict.prefetch.PrefetchCache;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is known about the {@value #CAPACITY} objects requested last. Confined to one thread. */
+/** What is known about the objects requested last. Confined to one thread. */
 final class KnownObjects {
-    static final int CAPACITY = 16_384;
+    /** About 16,000 objects with keys of usual length. */
+    private static final int MAX_BYTES = 4 << 20;
 
-    private final Map<String, Known> byKey =
-            new LinkedHashMap<>(1_024, .75f, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
-                    return size() > CAPACITY;
-                }
-            };
+    private static final int KNOWN_BYTES = 72;
+
+    private final LruTable<Known> byKey = new LruTable<>(MAX_BYTES);
 
     /** What is known about one object. */
     static final class Known {
@@ -72,7 +68,7 @@ final class KnownObjects {
         Known known = byKey.get(key);
         if (known == null) {
             known = new Known(ResourceKind.ofKey(key));
-            byKey.put(key, known);
+            byKey.put(key, known, KNOWN_BYTES);
         }
         return known;
     }

@@ -41,16 +41,18 @@ public final class PrefetchGainEstimator {
 
     /** One of the two shadow caches. */
     private static final class ShadowLru {
-        private final Map<String, Entry> entries = new LinkedHashMap<>(256, .75f, true);
+        /** By the hash of the key; a collision only changes the estimate a little. */
+        private final Map<Integer, Entry> entries = new LinkedHashMap<>(256, .75f, true);
+
         private long used;
 
         boolean hits(String key, long nowMillis) {
-            Entry entry = entries.get(key);
+            Entry entry = entries.get(key.hashCode());
             return entry != null && entry.staleAt > nowMillis;
         }
 
         void put(String key, Entry entry, long capacity) {
-            Entry before = entries.put(key, entry);
+            Entry before = entries.put(key.hashCode(), entry);
             used += entry.bytes - (before == null ? 0 : before.bytes);
             Iterator<Entry> oldest = entries.values().iterator();
             while ((used > capacity || entries.size() > MAX_ENTRIES) && oldest.hasNext()) {

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ public final class AccessRecorder implements AutoCloseable {
 
     private final Path directory;
     private final RecordLimits limits;
+    private final UnaryOperator<String> names;
     private final ByteBuffer buffer =
             ByteBuffer.allocateDirect(BUFFER_BYTES).order(RecordFormat.ORDER);
     private final Map<String, Integer> numbers = new HashMap<>();
@@ -58,7 +60,9 @@ public final class AccessRecorder implements AutoCloseable {
     private long appended;
     private long lost;
 
-    private AccessRecorder(Path directory, RecordLimits limits, long number) {
+    private AccessRecorder(
+            Path directory, RecordLimits limits, UnaryOperator<String> names, long number) {
+        this.names = names;
         this.directory = directory;
         this.limits = limits;
         this.number = number;
@@ -70,9 +74,19 @@ public final class AccessRecorder implements AutoCloseable {
      * @throws IOException if it cannot be created or read
      */
     public static AccessRecorder open(Path directory, RecordLimits limits) throws IOException {
+        return open(directory, limits, UnaryOperator.identity());
+    }
+
+    /**
+     * Opens a directory in the same way.
+     *
+     * @param names returns what is written for a key
+     */
+    public static AccessRecorder open(
+            Path directory, RecordLimits limits, UnaryOperator<String> names) throws IOException {
         NavigableMap<Long, Path> found = RecordFormat.files(Files.createDirectories(directory));
         long last = found.isEmpty() ? 0 : found.lastKey();
-        return new AccessRecorder(directory, limits, last);
+        return new AccessRecorder(directory, limits, names, last);
     }
 
     /** Appends a record. It is dropped and counted as lost if its key is longer than 8 KiB. */
@@ -93,8 +107,9 @@ public final class AccessRecorder implements AutoCloseable {
     }
 
     private void write(AccessRecord access) throws IOException {
-        Integer keyNumber = numbers.get(access.key());
-        byte[] key = keyNumber == null ? access.key().getBytes(UTF_8) : new byte[0];
+        String name = names.apply(access.key());
+        Integer keyNumber = numbers.get(name);
+        byte[] key = keyNumber == null ? name.getBytes(UTF_8) : new byte[0];
         if (key.length > RecordFormat.MAX_KEY_BYTES) {
             lost++;
             return;
@@ -109,14 +124,14 @@ public final class AccessRecorder implements AutoCloseable {
             begin(access.millis());
             millis = 0;
             keyNumber = null;
-            key = access.key().getBytes(UTF_8);
+            key = name.getBytes(UTF_8);
             most = RecordFormat.KEY_HEAD_BYTES + key.length + RecordFormat.ANSWER_BYTES;
         }
         if (buffer.remaining() < most) {
             empty();
         }
         fileBytes += most;
-        int reference = keyNumber == null ? define(access.key(), key) : keyNumber;
+        int reference = keyNumber == null ? define(name, key) : keyNumber;
         putResponse(access, reference, (int) millis);
         unwritten++;
         appended++;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class PageLinksTest {
     private static final RankerConfig SMALL = new RankerConfig(4_096, 4_096, 512, 64, 16, 0);
-    private final PageLinks links = new PageLinks(8);
+    private final PageLinks links = new PageLinks(2_400);
     private final Ranker ranker = new Ranker(SMALL, List.of(links));
 
     /** Each page and its image are new, so only the links can predict them. */

@@ -113,4 +113,15 @@ class KeyTableTest {
         keyTable.count(slot);
         assertEquals(0, keyTable.age(slot));
     }
+
+    @Test
+    void longNamesAreLimitedInBytesAndLeaveRoomForShortOnes() {
+        KeyTable keyTable = new KeyTable(16_384, 0);
+        long chars = 0;
+        for (int i = 0; i < 10_000; i++) {
+            chars += keyTable.name(keyTable.admit(i + "x".repeat(500), ResourceKind.PAGE)).length();
+        }
+        assertTrue(chars < 2 << 20, chars + " chars");
+        assertEquals("/short", keyTable.name(keyTable.admit("/short", ResourceKind.PAGE)));
+    }
 }

@@ -189,4 +189,16 @@ class EventRingTest {
             errors.add("" + client);
         }
     }
+
+    @Test
+    void eventsWithLongKeysAreIgnored() {
+        EventRing ring = new EventRing(8);
+        String longest = "k".repeat(EventRing.MAX_KEY_CHARS);
+        ring.responseSent(1, 2, longest + "k", ResponseKind.HIT, 3, 4, 5);
+        ring.stored(longest + "k", 1, 2);
+        ring.prefetchArrived(longest + "k");
+        ring.prefetchFailed(longest);
+        ring.drain(recorder, 8);
+        assertEquals(List.of("failed " + longest), seen);
+    }
 }

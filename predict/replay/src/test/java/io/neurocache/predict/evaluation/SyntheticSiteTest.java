@@ -34,7 +34,7 @@ class SyntheticSiteTest {
         double alone = top1(new RankerPredictor(new Ranker(SMALL)), trace);
         SyntheticSite site = new SyntheticSite(SHAPE);
         site.run();
-        PageLinks links = new PageLinks(1_000);
+        PageLinks links = new PageLinks(4 << 20);
         Ranker linked = new Ranker(SMALL, List.of(links));
         double with =
                 top1(new RankerPredictor(linked, key -> links.filled(key, site.links(key))), trace);
