@@ -172,7 +172,7 @@ final class EdgeCore implements AutoCloseable {
 
     /** Replaces the routes for new requests. */
     void replaceRoutes(Routes newRoutes) {
-        routes.set(newRoutes);
+        routes.updateAndGet(newRoutes::after);
     }
 
     UpstreamSelector upstreams() {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.config.CookieFilter;
 import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key and the route of a request, and the peer that sent it. Immutable.
  *
- * @param head the request without the fields that the route sets or removes
+ * @param head the request without the fields that the route sets or removes, and for a read without
+ *     the cookies that do not pass
  * @param key the cache key, each char one byte; see {@link CacheKey}
  * @param target the path and query to request from the origin if the response is for one client
  * @param route null if no rule matches the key
@@ -52,7 +54,7 @@ public record CacheRequest(
         String authority = request.authority();
         Route route = routes.match(authority, path, request);
         return new CacheRequest(
-                changed(request, route),
+                shared(request, route),
                 route == null
                         ? CacheKey.ofPage(scheme, authority, request.target())
                         : route.pageKey(scheme, authority, request.target()),
@@ -70,12 +72,25 @@ public record CacheRequest(
             Routes routes, RequestHead request, String key, long fillsAtArrival) {
         Route route = routes.match("", UrlPath.of(key), request);
         return new CacheRequest(
-                changed(request, route),
+                shared(request, route),
                 route == null ? key : route.variantOf(key),
                 "/" + key,
                 route,
                 fillsAtArrival,
                 PeerRequestInfo.of(request.fields()));
+    }
+
+    private static RequestHead shared(RequestHead request, @Nullable Route route) {
+        RequestHead changed = changed(request, route);
+        CookieFilter filter =
+                route != null && route.isCached() && request.isRead() ? route.cookieFilter() : null;
+        Fields kept = filter == null ? changed.fields() : filter.apply(changed.fields());
+        return kept.equals(changed.fields()) ? changed : changed.withFields(kept);
+    }
+
+    /** Returns the request with all cookies that the client sent, for a response to it alone. */
+    CacheRequest unshared(RequestHead sent) {
+        return new CacheRequest(changed(sent, route), key, target, route, fillsAtArrival, peer);
     }
 
     private static RequestHead changed(RequestHead request, @Nullable Route route) {

@@ -139,7 +139,9 @@ public final class PassThrough {
     /** Forwards a request, with the reason for {@code Cache-Status}. */
     void forward(Exchange exchange, CacheRequest cacheRequest, CacheStatus.Reason reason) {
         counters.passed.increment();
-        RequestHead request = upstreamRequests.forwarded(RouteRules.client(exchange, cacheRequest));
+        RequestHead request =
+                upstreamRequests.forwarded(
+                        RouteRules.client(exchange, cacheRequest.unshared(exchange.request())));
         if (exchange.isWebSocketRequest()) {
             Fields.Builder fields = request.fields().toBuilder();
             request = request.withFields(fields.set("Upgrade", "websocket").build());

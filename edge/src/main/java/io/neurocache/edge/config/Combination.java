@@ -99,6 +99,15 @@ final class Combination {
         return List.copyOf(applied);
     }
 
+    /** Returns the filter for the cookies that any rule names; null if no rule names any. */
+    @Nullable CookieFilter cookieFilter() {
+        List<Glob> names = all(RouteKey.PASS_COOKIES).stream().flatMap(List::stream).toList();
+        return names.isEmpty()
+                ? null
+                : new CookieFilter(
+                        names.stream().filter(name -> !name.pattern().equals("none")).toList());
+    }
+
     /** Returns the changes to responses. For each field, the first rule that names it counts. */
     FieldChanges responseFields() {
         return all(RouteKey.HEADERS).reversed().stream()
@@ -156,11 +165,26 @@ final class Combination {
                 };
     }
 
-    /** Returns whether a rule is a route with other origins than those that get the request. */
+    /**
+     * Returns whether a rule is a route with other origins than those that get the request, or the
+     * preset of an application that has other origins.
+     */
     private boolean isForOtherOrigin(Rule rule) {
-        List<OriginAddress> own = rule.find(RouteKey.ORIGIN);
+        List<OriginAddress> own = owner(rule).find(RouteKey.ORIGIN);
         return own != null
                 && !rule.source().isSite()
                 && (ofOrigin == null || !own.equals(ofOrigin.find(RouteKey.ORIGIN)));
+    }
+
+    /**
+     * Returns a rule itself, or for the keys of a preset the rule before them, which asks for it.
+     */
+    private Rule owner(Rule rule) {
+        for (int index = 1; index < matched.size() && !rule.source().preset().isEmpty(); index++) {
+            if (matched.get(index).rule.equals(rule)) {
+                return matched.get(index - 1).rule;
+            }
+        }
+        return rule;
     }
 }

@@ -38,6 +38,7 @@ public final class Route {
     private final StorePolicy storePolicy;
     private final KeyNormalizer keyNormalizer;
     private final FieldChanges requestFields;
+    private final @Nullable CookieFilter cookieFilter;
     private final FieldChanges responseFields;
     private final boolean isConditional;
     private final long identity;
@@ -100,6 +101,7 @@ public final class Route {
                         get(RouteKey.SORT_QUERY),
                         get(RouteKey.SHARE_HOSTS));
         requestFields = rules.requestFields();
+        cookieFilter = rules.cookieFilter();
         responseFields = rules.responseFields();
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
@@ -153,6 +155,7 @@ public final class Route {
                         rewrite == null ? "" : rewrite.start() + " " + rewrite,
                         requestFields.names(),
                         requestFields.added(),
+                        cookieFilter == null ? "" : cookieFilter.names(),
                         distinctions);
         try {
             byte[] text = parts.toString().getBytes(StandardCharsets.UTF_8);
@@ -269,6 +272,11 @@ public final class Route {
      */
     public FieldChanges requestFields() {
         return requestFields;
+    }
+
+    /** Returns which cookies the cache and the origin see of a shared request; null for all. */
+    public @Nullable CookieFilter cookieFilter() {
+        return cookieFilter;
     }
 
     /** Returns the changes to responses on their way to the client, after they are stored. */

@@ -198,6 +198,12 @@ public final class RouteKey<T> {
             oneOf("set-cookie", SetCookie.REFUSE, SetCookie.values())
                     .opensUnless(SetCookie.REFUSE::equals);
 
+    /**
+     * The only cookies that the origin gets if the response may be shared; {@code none} for none.
+     */
+    public static final RouteKey<List<Glob>> PASS_COOKIES =
+            list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
+
     /** Which parameters of the query do not select the stored response. */
     public static final RouteKey<List<Parameters>> IGNORE_QUERY =
             list("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse)

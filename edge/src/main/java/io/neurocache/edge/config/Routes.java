@@ -5,11 +5,13 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,16 @@ public final class Routes {
     /** The maximum number of addresses and ranges of trusted proxies. */
     public static final int MAX_TRUSTED_PROXIES = 64;
 
+    /** The maximum number of earlier configurations whose keys purges still cover. */
+    static final int MAX_FORMER = 8;
+
+    private static final List<RouteKey<?>> OF_CACHE_KEY =
+            List.of(
+                    RouteKey.IGNORE_QUERY,
+                    RouteKey.SORT_QUERY,
+                    RouteKey.SHARE_HOSTS,
+                    RouteKey.LIFT);
+
     /** No routes: only objects from PUT requests are served. */
     public static final Routes NONE = new Routes(List.of());
 
@@ -33,6 +45,9 @@ public final class Routes {
     private final HostMap<RuleList> ofSites;
     private final RuleList general;
     private final List<Listed> all;
+
+    /** Earlier routes that gave URLs other keys, the latest first. A rollback uses those again. */
+    private final List<Routes> former;
 
     /**
      * A rule and the hosts it is for.
@@ -88,6 +103,45 @@ public final class Routes {
                 });
         list.forEach(rule -> listed.add(listed(rule.conditions().host(), general, rule)));
         this.all = List.copyOf(listed);
+        this.former = List.of();
+    }
+
+    private Routes(Routes routes, List<Routes> former) {
+        this.sites = routes.sites;
+        this.trustedProxies = routes.trustedProxies;
+        this.ofSites = routes.ofSites;
+        this.general = routes.general;
+        this.all = routes.all;
+        this.former = former;
+    }
+
+    /** Returns the same routes, whose purges also cover the keys of those that they replace. */
+    public Routes after(Routes replaced) {
+        Set<List<String>> known = new HashSet<>(List.of(keyRules()));
+        known.add(List.of());
+        return new Routes(
+                this,
+                replaced.withFormer()
+                        .filter(each -> known.add(each.keyRules()))
+                        .limit(MAX_FORMER)
+                        .map(each -> new Routes(each, List.<Routes>of()))
+                        .toList());
+    }
+
+    private Stream<Routes> withFormer() {
+        return Stream.concat(Stream.of(this), former.stream());
+    }
+
+    /** Describes the rules that decide the key of a URL. */
+    private List<String> keyRules() {
+        List<String> rules = new ArrayList<>();
+        for (Listed listed : all) {
+            List<RouteKey<?>> keys = OF_CACHE_KEY.stream().filter(listed.rule::has).toList();
+            if (!keys.isEmpty()) {
+                rules.add(listed.hosts + " " + listed.rule.describe(keys));
+            }
+        }
+        return rules;
     }
 
     private static Listed listed(String hosts, RuleList rules, Rule rule) {
@@ -176,12 +230,20 @@ public final class Routes {
         String host = CacheKey.authority(plain);
         String target = CacheKey.target(plain);
         Set<String> keys = new LinkedHashSet<>(List.of(plain));
-        for (KeyNormalizer each : of(host).normalizers(host, UrlPath.of(target))) {
-            keys.add(
-                    CacheKey.withoutScheme(
-                            CacheKey.ofPage("https", each.host(host), each.target(target))));
-        }
+        UrlPath path = UrlPath.of(target);
+        withFormer()
+                .flatMap(routes -> routes.of(host).normalizers(host, path).stream())
+                .map(each -> CacheKey.ofPage("https", each.host(host), each.target(target)))
+                .forEach(key -> keys.add(CacheKey.withoutScheme(key)));
         return List.copyOf(keys);
+    }
+
+    /** Returns {@link #prefixOf} by these routes and by earlier ones. A purge must cover all. */
+    public List<String> prefixesOf(String prefix) {
+        return Stream.concat(withFormer().map(routes -> routes.prefixOf(prefix)), Stream.of(prefix))
+                .map(CacheKey::withoutScheme)
+                .distinct()
+                .toList();
     }
 
     /**

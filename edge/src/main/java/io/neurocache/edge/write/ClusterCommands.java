@@ -6,13 +6,12 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 /**
  * Submits the purges and PUTs of requests to the cluster and calls back on the exchange's event
@@ -43,36 +42,40 @@ final class ClusterCommands {
      */
     void purge(Exchange exchange, Purge purge, Consumer<Cluster.Outcome> done) {
         Routes active = routes.get();
-        switch (purge.target()) {
-            case KEYS -> {
-                Set<String> keys = new LinkedHashSet<>();
-                purge.names().forEach(name -> keys.addAll(active.keysOf(name)));
-                purge(List.copyOf(keys), purge.isSoft(), false, onEventLoop(exchange, done));
-            }
-            case PREFIX -> {
-                List<String> prefix = List.of(active.prefixOf(purge.names().getFirst()));
-                cluster.purge(
-                        new Purge(Purge.Target.PREFIX, prefix, purge.isSoft()),
-                        onEventLoop(exchange, done));
-            }
-            case TAGS, ALL -> cluster.purge(purge, onEventLoop(exchange, done));
-        }
+        List<Purge> parts =
+                switch (purge.target()) {
+                    case KEYS ->
+                            purge.names().stream()
+                                    .flatMap(name -> active.keysOf(name).stream())
+                                    .distinct()
+                                    .gather(Gatherers.windowFixed(Purge.MAX_NAMES))
+                                    .map(keys -> new Purge(Purge.Target.KEYS, keys, purge.isSoft()))
+                                    .toList();
+                    case PREFIX ->
+                            active.prefixesOf(purge.names().getFirst()).stream()
+                                    .map(prefix ->
+                                            new Purge(
+                                                    Purge.Target.PREFIX,
+                                                    List.of(prefix),
+                                                    purge.isSoft()))
+                                    .toList();
+                    case TAGS, ALL -> List.of(purge);
+                };
+        purge(parts, false, onEventLoop(exchange, done));
     }
 
-    /** Purges keys, one part after another if there are more than a purge may name. */
-    private void purge(
-            List<String> keys, boolean isSoft, boolean wasFound, Consumer<Cluster.Outcome> done) {
-        int count = Math.min(keys.size(), Purge.MAX_NAMES);
-        List<String> rest = keys.subList(count, keys.size());
+    /** Submits purges one after another, until one fails. */
+    private void purge(List<Purge> parts, boolean wasFound, Consumer<Cluster.Outcome> done) {
+        List<Purge> rest = parts.subList(1, parts.size());
         cluster.purge(
-                new Purge(Purge.Target.KEYS, keys.subList(0, count), isSoft),
+                parts.getFirst(),
                 outcome -> {
                     if (!(outcome instanceof Cluster.Outcome.Done(long index, boolean isFound))) {
                         done.accept(outcome);
                     } else if (rest.isEmpty()) {
                         done.accept(new Cluster.Outcome.Done(index, wasFound || isFound));
                     } else {
-                        purge(rest, isSoft, wasFound || isFound, done);
+                        purge(rest, wasFound || isFound, done);
                     }
                 });
     }

@@ -23,6 +23,9 @@ enum Preset {
     WORDPRESS(
             """
             default-ttl: 2m
+            pass-cookies:
+              [PHPSESSID, wp_woocommerce_session_*, woocommerce_cart_hash, edd_session_*,
+               wp-resetpass-*, wordpress_rec_*]
             routes:
               - path: "**/{wp-admin{,/**},wp-login.php,wp-signup.php,wp-activate.php,wp-cron.php}"
                 cache: off
@@ -40,6 +43,10 @@ enum Preset {
     MAGENTO(
             """
             set-cookie: strip
+            pass-cookies:
+              [PHPSESSID, admin, form_key, store, private_content_version, section_data_ids,
+               mage-messages, persistent_shopping_cart, guest-view, login_redirect,
+               user_allowed_save_cookie]
             headers: { X-Magento-Tags: "", X-Magento-Cache-Control: "", X-Magento-Cache-Debug: "" }
             routes:
               - { path: "{checkout,customer}{,/**}", cache: off }
@@ -53,13 +60,17 @@ enum Preset {
      */
     DRUPAL(
             """
+            pass-cookies: none
             headers: { Cache-Tags: "", X-Cache-Tags: "", Purge-Cache-Tags: "" }
             routes:
               - { path: "{admin,user}{,/**}", cache: off }
               - { cookie: "{SESS*,SSESS*,NO_CACHE}", cache: off }
             """),
 
-    /** Next.js states lifetimes. Editors in draft mode get their own pages. */
+    /**
+     * Next.js states lifetimes. Editors in draft mode get their own pages. All cookies pass,
+     * because each application names those of its sessions.
+     */
     NEXTJS(
             """
             routes:

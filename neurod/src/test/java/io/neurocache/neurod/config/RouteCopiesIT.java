@@ -5,20 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stored responses belong to their route, and a purge of a URL covers those of all routes. */
+/**
+ * Stored responses belong to their route, which decides what the origin sees of a shared request. A
+ * purge of a URL covers those of all routes.
+ */
 class RouteCopiesIT {
     private static final String HOST = "a.example";
     private static final String WWW = "www.a.example";
@@ -123,6 +130,73 @@ class RouteCopiesIT {
             purge(rig, how, HOST, "/p");
             rig.edge().replaceRoutes(site(BETA_ROUTE));
             assertEquals("new 2", get(rig, HOST, "/p", BETA));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'share-hosts: on', API, /p",
+        "'share-hosts: on', PREFIX, /p",
+        "'ignore-query: utm_*', DELETE, /p?utm_x=1",
+        "'sort-query: on', POST, /p?b&a"
+    })
+    void aPurgeCoversTheKeysOfEarlierConfigurations(String keys, String how, String target)
+            throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
+            assertEquals("live 1", get(rig, WWW, target));
+            for (int reload = 0; reload < 20; reload++) {
+                rig.edge().replaceRoutes(site("ignore-query: other, default-ttl: " + reload + "s"));
+            }
+            version.set(2);
+            purge(rig, how, WWW, target);
+            rig.edge().replaceRoutes(site(keys));
+            assertEquals("live 2", get(rig, WWW, target));
+        }
+    }
+
+    @Test
+    void aPrefetchDoesNotValidateTheResponseOfAnotherRoute() throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site("routes: [{ path: /p, origin: NEW }]"))) {
+            get(rig, HOST, "/p");
+            rig.edge().replaceRoutes(site(""));
+            rig.edge().prefetch(List.of("http://" + HOST + "/p"));
+            Await.until(() -> !live.requests().isEmpty(), () -> "nothing was prefetched");
+            assertNull(live.requests().getFirst().field("If-Modified-Since"));
+            assertEquals("live 1", get(rig, HOST, "/p"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "preset: wordpress|GET|a=1; PHPSESSID=2;PHPSESSID.=3;phpsessid=4|PHPSESSID=2",
+                "preset: wordpress|GET|wp.woocommerce_session_1=x; _ga=1|",
+                "preset: wordpress, pass-cookies: a|GET|a=1; b=2; PHPSESSID=3|a=1; PHPSESSID=3",
+                "preset: wordpress, pass-cookies: '*'|GET|a=1; b=2|a=1; b=2",
+                "preset: wordpress|POST|a=1|a=1",
+                "preset: wordpress|GET|a=1; wordpress_logged_in_1=2|a=1; wordpress_logged_in_1=2",
+                "preset: magento|GET|a=1; form_key=2|form_key=2",
+                "preset: drupal|GET|a=1; none=2|",
+                "preset: nextjs|GET|a=1|a=1",
+            })
+    void aSharedRequestOnlyHasTheCookiesThatPass(
+            String keys, String method, String sent, @Nullable String received) throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
+            rig.ask(method, HOST, "/p", "Cookie: " + sent);
+            assertEquals(received, live.requests().getFirst().field("Cookie"));
+        }
+    }
+
+    @Test
+    void aPresetLeavesTheCookiesOfEventStreamsAndOfOtherOrigins() throws Exception {
+        try (EdgeRig rig =
+                EdgeRig.start(
+                        folder, site("preset: drupal, routes: [{ path: /app, origin: NEW }]"))) {
+            get(rig, HOST, "/events", "Cookie: a=1", "Accept: text/event-stream");
+            assertEquals("a=1", live.requests().getFirst().field("Cookie"));
+            get(rig, HOST, "/app", "Cookie: a=1");
+            assertEquals("a=1", other.requests().getFirst().field("Cookie"));
         }
     }
 
