@@ -131,7 +131,9 @@ public final class Cache implements AutoCloseable {
         long seenIndex = cluster.appliedIndex();
         long handle =
                 variants.acquire(
-                        cacheRequest.key(), cacheRequest.originsId(), cacheRequest.head().fields());
+                        cacheRequest.key(),
+                        cacheRequest.routeIdentity(),
+                        cacheRequest.head().fields());
         if (handle == Slab.NONE) {
             missAbsent(exchange, cacheRequest, attempts);
             return;

@@ -107,20 +107,20 @@ public record CacheRequest(
 
     /** Returns whether an edge with the same route sent the request for one of its own clients. */
     public boolean isFromEqualPeer() {
-        return peer != null && peer.originsId() == originsId() && head.isRead();
+        return peer != null && peer.routeIdentity() == routeIdentity() && head.isRead();
     }
 
-    /** Returns the ID of the route's origins ({@link Route#identity}); 0 without a route. */
-    long originsId() {
+    /** Returns {@link Route#identity}; 0 without a route. */
+    long routeIdentity() {
         return route == null ? 0 : route.identity();
     }
 
     /**
-     * Returns the request as seen by a peer. If the peer's route has other origins, the result has
-     * no route. Routes differ for a moment while they are replaced on one edge after another.
+     * Returns the request as seen by a peer. If the peer's route has another identity, the result
+     * has no route. Routes differ for a moment while they are replaced on one edge after another.
      */
     CacheRequest forPeer(PeerRequestInfo peer) {
-        return peer.originsId() == originsId()
+        return peer.routeIdentity() == routeIdentity()
                 ? this
                 : new CacheRequest(head, key, target, null, fillsAtArrival, peer);
     }

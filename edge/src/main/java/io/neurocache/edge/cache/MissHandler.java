@@ -136,7 +136,7 @@ public final class MissHandler {
 
         @Override
         public long routeIdentity() {
-            return cacheRequest.originsId();
+            return cacheRequest.routeIdentity();
         }
 
         @Override

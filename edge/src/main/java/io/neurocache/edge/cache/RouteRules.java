@@ -58,7 +58,7 @@ final class RouteRules {
         return new FillRequest(
                 client,
                 cacheRequest.route() == null ? null : group(cacheRequest),
-                cacheRequest.originsId(),
+                cacheRequest.routeIdentity(),
                 cacheRequest.peer() != null,
                 store(cacheRequest),
                 reuse(cacheRequest, directives),

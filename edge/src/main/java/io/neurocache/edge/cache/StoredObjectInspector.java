@@ -94,7 +94,7 @@ public final class StoredObjectInspector implements CacheInspector {
     /** Returns whether an object is fresh and not in the last tenth of its lifetime. */
     boolean isYoung(CacheRequest request) {
         return test(
-                acquire(request.key(), request.originsId()),
+                acquire(request.key(), request.routeIdentity()),
                 head -> {
                     Freshness freshness = head.freshness();
                     long left = freshness.ttlSeconds(clock.millis());
@@ -137,7 +137,7 @@ public final class StoredObjectInspector implements CacheInspector {
      * with {@link #release}.
      */
     @Nullable StaleResponse acquireStale(CacheRequest request) {
-        long handle = acquire(request.key(), request.originsId());
+        long handle = acquire(request.key(), request.routeIdentity());
         StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
         if (head != null) {
             return new StaleResponse(handle, head, StaleResponse.Fallback.FORBIDDEN);

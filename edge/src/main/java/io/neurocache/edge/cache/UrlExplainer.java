@@ -152,12 +152,12 @@ public final class UrlExplainer {
 
     private UrlReport report(CacheRequest request, @Nullable Site site) {
         String key = request.key();
-        StoredCopy copy = copy(key, request.originsId());
+        StoredCopy copy = copy(key, request.routeIdentity());
         int scheme = CacheKey.schemeLength(key);
         if (copy == null && scheme > 0) {
             // Behind a proxy that ends TLS, the edge may see http where visitors see https.
             String other = (key.startsWith("https") ? "http:" : "https:") + key.substring(scheme);
-            copy = copy(other, request.originsId());
+            copy = copy(other, request.routeIdentity());
             key = copy == null ? key : other;
         }
         KeyHistory known = history.find(key);

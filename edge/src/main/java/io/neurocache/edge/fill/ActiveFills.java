@@ -256,7 +256,7 @@ public final class ActiveFills {
         String key =
                 sharedKey(
                         request.key(),
-                        request.originsId(),
+                        request.routeIdentity(),
                         shared.variants().vary(request.key()),
                         request.head());
         Supplier<@Nullable Fill> newFill = () -> newFill(key, request, loop, stale);

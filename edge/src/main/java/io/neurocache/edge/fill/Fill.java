@@ -154,7 +154,10 @@ final class Fill implements OriginListener {
         this.startMillis = shared.clock().millis();
         this.purgeGuard =
                 new PurgeGuard(
-                        shared.cluster(), shared.variants(), request.key(), request.originsId());
+                        shared.cluster(),
+                        shared.variants(),
+                        request.key(),
+                        request.routeIdentity());
         this.waiting = new WaitingRequests(fills.waitingCounter());
         this.delivery =
                 new FillDelivery(
@@ -437,7 +440,7 @@ final class Fill implements OriginListener {
                 shared.variants()
                         .place(
                                 request.key(),
-                                request.originsId(),
+                                request.routeIdentity(),
                                 request.head().fields(),
                                 choice.selecting());
         if (bodyLength > shared.limits().maxBodyBytes()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param client the request, and what an upstream may learn of it
  * @param origins those that have the object; null if only peers can have it
- * @param originsId identifies them in the whole cluster; 0 for none
+ * @param routeIdentity that of its route; 0 for none
  * @param isFromPeer whether another edge sent the request. Further peers are not asked then
  * @param storePolicy what may be stored and for how long it is fresh
  * @param reusePolicy when a stale response may replace an error
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record FillRequest(
         ClientRequest client,
         @Nullable OriginGroup origins,
-        long originsId,
+        long routeIdentity,
         boolean isFromPeer,
         StorePolicy storePolicy,
         ReusePolicy reusePolicy,
@@ -72,7 +72,7 @@ public record FillRequest(
         boolean mayAskPeers = stored == null && !isFromPeer && (isShared || origins == null);
         return new FetchRequest(
                 key(),
-                originsId,
+                routeIdentity,
                 mayAskPeers ? requests.toPeers(client, toOrigin) : null,
                 toOrigin,
                 origins,

@@ -158,7 +158,7 @@ final class Validation implements AutoCloseable {
                         .build();
         return StoredHead.encode(
                 provenance,
-                purgeGuard.originsId(),
+                purgeGuard.routeIdentity(),
                 head.status(),
                 freshness,
                 purgeGuard.index(),

@@ -17,13 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param member the id of the requesting edge
  * @param lastPurgeIndex the log index up to which it has applied purges; the responding edge must
  *     have applied them, too
- * @param originsId identifies the origins of its route; 0 for none. Objects from other origins are
- *     not accepted
+ * @param routeIdentity that of its route; 0 for none. Responses of other routes are not accepted
  * @param isPage whether the path is one of a site, even if the node itself has such a path
  * @param key proves that the request comes from an edge of the cluster
  */
 public record PeerRequestInfo(
-        int member, long lastPurgeIndex, long originsId, boolean isPage, String key) {
+        int member, long lastPurgeIndex, long routeIdentity, boolean isPage, String key) {
     /** The name of the field in requests and responses. */
     public static final String NAME = "NeuroCache-Peer";
 
@@ -35,7 +34,7 @@ public record PeerRequestInfo(
         if (members == null
                 || !(members.get("member") instanceof IntegerItem(long member))
                 || !(members.get("ordered") instanceof IntegerItem(long ordered))
-                || !(members.get("origins") instanceof IntegerItem(long originsId))
+                || !(members.get("origins") instanceof IntegerItem(long routeIdentity))
                 || member < 1
                 || member > Integer.MAX_VALUE
                 || ordered < 0) {
@@ -44,7 +43,7 @@ public record PeerRequestInfo(
         return new PeerRequestInfo(
                 (int) member,
                 ordered,
-                originsId,
+                routeIdentity,
                 isSet(members, "page"),
                 members.get("key") instanceof ByteSequenceItem(String base64) ? base64 : "");
     }
@@ -61,7 +60,7 @@ public record PeerRequestInfo(
     /** Returns the value of the field. */
     public String fieldValue() {
         String field =
-                "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + originsId;
+                "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + routeIdentity;
         return field + (isPage ? ", page" : "") + ", key=:" + key + ":";
     }
 }

@@ -20,7 +20,7 @@ public final class PurgeGuard implements AutoCloseable {
     private final ActivePurges activePurges;
     private final String key;
     private volatile long index;
-    private final long originsId;
+    private final long routeIdentity;
 
     /** The tags of the new response once its head is known, before that those of the stored one. */
     private volatile long[] tags = {};
@@ -28,11 +28,11 @@ public final class PurgeGuard implements AutoCloseable {
     /**
      * Captures the applied log index and the state of the key.
      *
-     * @param originsId identifies the origins that the response comes from
+     * @param routeIdentity that of the route that fetches the response
      */
-    public PurgeGuard(Cluster cluster, Variants variants, String key, long originsId) {
+    public PurgeGuard(Cluster cluster, Variants variants, String key, long routeIdentity) {
         this.key = key;
-        this.originsId = originsId;
+        this.routeIdentity = routeIdentity;
         this.keyChanges = variants.changes();
         this.count = keyChanges.begin(key);
         this.initialChanges = count.changes();
@@ -53,9 +53,9 @@ public final class PurgeGuard implements AutoCloseable {
         return index;
     }
 
-    /** Returns the ID of the origins that the response comes from, directly or through a peer. */
-    public long originsId() {
-        return originsId;
+    /** Returns the identity of the route that fetches the response, directly or through a peer. */
+    public long routeIdentity() {
+        return routeIdentity;
     }
 
     /** Sets the response's tags as soon as they are known. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * bytes 2-3    status
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the log index that was applied when the response was requested
- * bytes 54-61  ID of the origins it comes from (see Route.identity), 0 for a PUT
+ * bytes 54-61  identity of the route that fetched it (see Route.identity), 0 for a PUT
  * byte  62     number of tags, at most {@value CacheTag#MAX_TAGS}
  * byte  63     number of compressed copies; {@value #PENDING} if they are still to be made
  * from  64     hash of each tag (see NameHashes.tag), 8 bytes
@@ -62,8 +62,8 @@ public final class StoredHead {
     private static final int STATUS_AT = 2;
     private static final int FRESHNESS_AT = 4;
     private static final int INDEX_AT = FRESHNESS_AT + Freshness.ENCODED_BYTES;
-    private static final int ORIGINS_AT = INDEX_AT + Long.BYTES;
-    private static final int TAG_COUNT_AT = ORIGINS_AT + Long.BYTES;
+    private static final int ROUTE_AT = INDEX_AT + Long.BYTES;
+    private static final int TAG_COUNT_AT = ROUTE_AT + Long.BYTES;
     private static final int COPY_COUNT_AT = TAG_COUNT_AT + 1;
     private static final int TAGS_AT = COPY_COUNT_AT + 1;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
@@ -121,26 +121,32 @@ public final class StoredHead {
     /** Encodes a head without compressed copies. */
     public static byte[] encode(
             Provenance provenance,
-            long originsId,
+            long routeIdentity,
             int status,
             Freshness freshness,
             long asOfIndex,
             Fields fields) {
         return encode(
-                provenance, originsId, status, freshness, asOfIndex, fields, CompressedCopies.NONE);
+                provenance,
+                routeIdentity,
+                status,
+                freshness,
+                asOfIndex,
+                fields,
+                CompressedCopies.NONE);
     }
 
     /**
      * Encodes a head for {@link #read}. The tags are taken from the fields.
      *
-     * @param originsId the ID of the origins that it comes from; 0 for none
+     * @param routeIdentity that of the route that fetched it; 0 for none
      * @param asOfIndex the log index that was applied when the response was requested
      * @param fields those of the response itself
      * @param copies those that follow its body in the slab
      */
     public static byte[] encode(
             Provenance provenance,
-            long originsId,
+            long routeIdentity,
             int status,
             Freshness freshness,
             long asOfIndex,
@@ -157,7 +163,7 @@ public final class StoredHead {
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
         meta.put(LAYOUT).put((byte) (provenance.code | cacheStatus)).putShort((short) status);
         freshness.writeTo(meta);
-        meta.putLong(asOfIndex).putLong(originsId).put((byte) tags.length);
+        meta.putLong(asOfIndex).putLong(routeIdentity).put((byte) tags.length);
         meta.put((byte) (copies.isPending() ? PENDING : count));
         for (long tag : tags) {
             meta.putLong(tag);
@@ -173,12 +179,12 @@ public final class StoredHead {
 
     /** Encodes the same head with another freshness and log index. */
     public byte[] withIndex(Freshness other, long asOfIndex) {
-        return encode(provenance, originsId(), status, other, asOfIndex, fields(), copies());
+        return encode(provenance, routeIdentity(), status, other, asOfIndex, fields(), copies());
     }
 
     /** Encodes the same head with other copies. */
     public byte[] withCopies(CompressedCopies other) {
-        return encode(provenance, originsId(), status, freshness, asOfIndex(), fields(), other);
+        return encode(provenance, routeIdentity(), status, freshness, asOfIndex(), fields(), other);
     }
 
     /** Decodes a head. Returns null if the bytes are invalid, as after a change of layout. */
@@ -216,7 +222,7 @@ public final class StoredHead {
      */
     static boolean isOf(MemorySegment meta, long route) {
         return meta.byteSize() >= TAGS_AT
-                && (meta.get(LONG, ORIGINS_AT) == route
+                && (meta.get(LONG, ROUTE_AT) == route
                         || (meta.get(ValueLayout.JAVA_BYTE, 1) & ~CACHE_STATUS_BIT & 0xFF)
                                 == Provenance.UPLOAD.code);
     }
@@ -262,9 +268,9 @@ public final class StoredHead {
         return meta.get(LONG, INDEX_AT);
     }
 
-    /** Returns the ID of the origins that it comes from; 0 for a PUT. */
-    public long originsId() {
-        return meta.get(LONG, ORIGINS_AT);
+    /** Returns the identity of the route that fetched it; 0 for a PUT. */
+    public long routeIdentity() {
+        return meta.get(LONG, ROUTE_AT);
     }
 
     /** Returns the hashes of its tags ({@link NameHashes#tag}). Allocates if there are any. */

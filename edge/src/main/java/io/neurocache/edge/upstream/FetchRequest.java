@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A request for an object from an upstream. Immutable.
  *
  * @param key the cache key
- * @param originsId identifies its origins, so that edges can tell whether their routes agree
+ * @param routeIdentity that of its route, so that edges can tell whether their routes agree
  * @param toPeers the request for peers: with the path and site that the client requested, without
  *     preconditions and ranges; null if no peer may be used
  * @param toOrigin the request for the origin
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FetchRequest(
         String key,
-        long originsId,
+        long routeIdentity,
         @Nullable RequestHead toPeers,
         RequestHead toOrigin,
         @Nullable OriginGroup origins,

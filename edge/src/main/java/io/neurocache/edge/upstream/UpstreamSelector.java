@@ -186,7 +186,7 @@ public final class UpstreamSelector {
                     new PeerRequestInfo(
                             edges.self(),
                             cluster.lastPurgeIndex(),
-                            fetchRequest.originsId(),
+                            fetchRequest.routeIdentity(),
                             CacheKey.isPage(fetchRequest.key()),
                             ownKey.text());
             candidates.forEach((peer, mayFetch) ->

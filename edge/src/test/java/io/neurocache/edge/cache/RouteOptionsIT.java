@@ -401,14 +401,14 @@ class RouteOptionsIT {
             String response = rig.ask("GET", "a", "/p");
             assertEquals(429, status(response));
             assertTrue(response.contains("Retry-After: 1"), response);
-            long originsId = rig.edge().routes().all().getFirst().route().identity();
-            String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + originsId;
+            long routeIdentity = rig.edge().routes().all().getFirst().route().identity();
+            String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + routeIdentity;
             for (String key : List.of("", ", key=::", ", key=:a2V5:")) {
                 String rejected = rig.ask("GET", "a", "/p", forged + key);
                 assertEquals(429, status(rejected), key);
                 assertFalse(rejected.contains("NeuroCache-Peer"), rejected);
             }
-            assertEquals(200, status(rig.ask("GET", "a", "/p", rig.expectPeer(originsId))));
+            assertEquals(200, status(rig.ask("GET", "a", "/p", rig.expectPeer(routeIdentity))));
         }
     }
 

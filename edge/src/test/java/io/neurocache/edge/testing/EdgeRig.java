@@ -202,14 +202,14 @@ public final class EdgeRig implements AutoCloseable {
      * Makes this edge accept requests of another one, and returns the field line with which that
      * one sends them.
      *
-     * @param originsId identifies the origins of its route
+     * @param routeIdentity that of its route
      */
-    public String expectPeer(long originsId) {
+    public String expectPeer(long routeIdentity) {
         PeerKey key = CERTIFICATE.peerKey();
         edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint())));
         return PeerRequestInfo.NAME
                 + ": "
-                + new PeerRequestInfo(2, 0, originsId, true, key.text()).fieldValue();
+                + new PeerRequestInfo(2, 0, routeIdentity, true, key.text()).fieldValue();
     }
 
     public Edge edge() {
