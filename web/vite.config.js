@@ -5,6 +5,9 @@ import { defineConfig } from "vitest/config";
 const node = process.env.NEURO_EDGE ?? "http://127.0.0.1:8080";
 const proxied = ["/wire", "/metrics.json", "/health", "/admin", "/purge", "/cache"];
 
+/** The node trusts browsers under this host, even if it serves a site under all others. */
+const proxy = { target: node, headers: { host: "neurocache-ui.localhost" } };
+
 export default defineConfig({
     base: "/ui/",
     plugins: [react()],
@@ -15,7 +18,7 @@ export default defineConfig({
         assetsInlineLimit: 0,
         modulePreload: { polyfill: false },
     },
-    server: { proxy: Object.fromEntries(proxied.map((path) => [path, node])) },
+    server: { proxy: Object.fromEntries(proxied.map((path) => [path, proxy])) },
     test: {
         environment: "node",
         // Tests must also pass on a busy machine.

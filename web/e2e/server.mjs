@@ -108,7 +108,10 @@ export class FixtureServer {
             response.setHeader(name, value);
         if (url.pathname === "/ui" || url.pathname.startsWith("/ui/")) page(url.pathname, response);
         else if (url.pathname === "/admin/session") this.session(request, response);
-        else if (!this.isAuthorized)
+        else if (
+            !this.isAuthorized ||
+            (this.key && request.headers["neurocache-session"] !== this.key)
+        )
             json(response, 401, {
                 error: { code: "Unauthorized", message: "A token is required." },
             });
@@ -129,7 +132,9 @@ export class FixtureServer {
             return;
         }
         this.isAuthorized = true;
+        this.key = "key-of-the-session";
         response.writeHead(204, {
+            "neurocache-session": this.key,
             "set-cookie": "neurocache-session=1; HttpOnly; SameSite=Strict",
         });
         response.end();

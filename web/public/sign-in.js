@@ -1,4 +1,4 @@
-/** Exchanges the token for a session cookie, and reloads the requested page. */
+/** Exchanges the token for a session, and reloads the requested page. */
 const form = document.querySelector("form");
 const token = document.querySelector("#token");
 const problem = document.querySelector("#problem");
@@ -12,6 +12,7 @@ form.addEventListener("submit", async (event) => {
             headers: { authorization: `Bearer ${token.value.trim()}` },
         });
         if (response.ok) {
+            localStorage.setItem("neurocache-session", response.headers.get("neurocache-session"));
             window.location.reload();
         } else if (response.status === 401) {
             problem.textContent = "Invalid token.";

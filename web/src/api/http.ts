@@ -8,9 +8,27 @@ export type Outcome<T> =
 /** The status if there was no response. */
 const NO_RESPONSE = 0;
 
+/** The field with the key of the session, and its name in the storage. Also in sign-in.js. */
+const SESSION = "neurocache-session";
+
+/** The node now serves a site under this host. It redirects the page to another one. */
+const SHARED_HOST = 421;
+
+/** Sends a request to the node, with the key of the session, which no other server gets. */
+export async function request(path: string, init: RequestInit = {}): Promise<Response> {
+    const headers = new Headers(init.headers);
+    const key = localStorage.getItem(SESSION);
+    if (key !== null) headers.set(SESSION, key);
+    const response = await fetch(path, { ...init, headers, credentials: "same-origin" });
+    const next = response.headers.get(SESSION);
+    if (next !== null && path === "/admin/session") localStorage.setItem(SESSION, next);
+    if (response.status === SHARED_HOST) window.location.reload();
+    return response;
+}
+
 export async function call(path: string, init: RequestInit = {}): Promise<Outcome<unknown>> {
     try {
-        const response = await fetch(path, { credentials: "same-origin", ...init });
+        const response = await request(path, init);
         const text = await response.text();
         if (response.ok) return { ok: true, value: jsonOrNull(text) };
         // Some resources say in plain text what is wrong with a request.
@@ -67,7 +85,7 @@ export async function history(range: HistoryRange): Promise<Outcome<WireEvent[]>
     if (range.from !== undefined) query.set("from", String(range.from));
     if (range.to !== undefined) query.set("to", String(range.to));
     try {
-        const response = await fetch(`/wire/history?${query}`, { credentials: "same-origin" });
+        const response = await request(`/wire/history?${query}`);
         if (!response.ok) return failure(response.status, null);
         return { ok: true, value: parseLines(await response.text()).events };
     } catch (error) {

@@ -1,3 +1,4 @@
+import { request } from "./http";
 import { EventStreamParser, type ServerSent } from "./sse";
 import { isObject, jsonOrNull, parseLine, type WireEvent } from "./wire";
 
@@ -91,9 +92,8 @@ export class WireStream {
     private async read(abort: AbortController): Promise<void> {
         const after = this.after();
         const query = after === null ? "" : `&after=${after}`;
-        const response = await fetch(`${this.base}/wire?batch=1${query}`, {
+        const response = await request(`${this.base}/wire?batch=1${query}`, {
             headers: { accept: "text/event-stream" },
-            credentials: "same-origin",
             signal: abort.signal,
         });
         if (!response.ok || response.body === null) {

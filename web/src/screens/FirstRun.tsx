@@ -141,7 +141,7 @@ function SendRequest({ url, onResponse }: SendRequestProps) {
     return (
         <>
             <div className="lines">
-                <code>curl -i {url}</code>
+                <code>curl -i {url.replace("//neurocache-ui.", "//")}</code>
                 <button type="button" onClick={() => void send()}>
                     Send it
                 </button>

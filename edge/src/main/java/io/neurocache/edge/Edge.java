@@ -311,7 +311,7 @@ public final class Edge implements LocalCache, AutoCloseable {
         if (routes.usesTls()) {
             origins.prepareTls();
         }
-        core.replaceRoutes(traffic.register(routes));
+        activate(routes);
     }
 
     /**
@@ -330,6 +330,12 @@ public final class Edge implements LocalCache, AutoCloseable {
         server().replaceCertificate(certificates.own());
         core.upstreams().replaceKey(certificates.own().peerKey());
         this.certificates = certificates;
+        activate(routes);
+    }
+
+    private void activate(Routes routes) {
+        // First, so that no page of a new route finds its browser trusted.
+        accessControl.replaceRoutes(routes);
         core.replaceRoutes(traffic.register(routes));
     }
 

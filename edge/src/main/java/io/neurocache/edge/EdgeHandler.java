@@ -103,7 +103,9 @@ final class EdgeHandler implements ExchangeHandler {
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
         UrlPath path = UrlPath.of(request.target());
-        if (!isReserved(path.literal()) || isPageForPeer(request)) {
+        if (isKeptFromDashboard(request, path.literal())) {
+            operate(exchange);
+        } else if (!isReserved(path.literal()) || isPageForPeer(request)) {
             handleOpenPage(exchange, path);
         } else if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
             handleObject(exchange, request.target().substring(CacheRequest.CACHE_PATH.length()));
@@ -116,6 +118,22 @@ final class EdgeHandler implements ExchangeHandler {
         } else {
             operate(exchange);
         }
+    }
+
+    /**
+     * Returns whether a request could bring content of an origin under a host of the dashboard. The
+     * dashboard itself may fetch it as data, and peers fetch it for that.
+     */
+    private boolean isKeptFromDashboard(RequestHead request, String path) {
+        if (!accessControl.hosts().isReserved(request.authority())) {
+            return false;
+        }
+        Fields fields = request.fields();
+        boolean isData =
+                "empty".equals(fields.first("Sec-Fetch-Dest"))
+                        && "same-origin".equals(fields.first("Sec-Fetch-Site"));
+        boolean isObject = request.isRead() && request.target().startsWith(CacheRequest.CACHE_PATH);
+        return (isObject || !isReserved(path)) && !isData && !fields.contains(PeerRequestInfo.NAME);
     }
 
     private void operate(Exchange exchange) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.access;
 
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
@@ -26,19 +27,27 @@ import org.jspecify.annotations.Nullable;
  * BrowserSessions session} that was started with it. Pages of other sites cannot write with a
  * session either.
  *
+ * <p>A browser has a session or the privilege of this host only under the {@link DashboardHosts},
+ * and pages of other sites may only link to the dashboard.
+ *
  * <p>Safe from any thread.
  */
 public final class AccessControl {
     private static final String BEARER = "bearer ";
 
+    private static final String FETCH_SITE = "Sec-Fetch-Site";
+    private static final String DASHBOARD_PATH = "/ui/";
+
     private final AccessTokens tokens;
     private final BrowserSessions browserSessions;
     private final boolean trustsLoopback;
+    private volatile DashboardHosts hosts = new DashboardHosts(Routes.NONE);
 
     /**
      * Why a request is not allowed, as a response.
      *
-     * @param status 401 without a valid token, 403 if its scope is too small
+     * @param status 401 without a valid token, 403 if its scope is too small or another site has
+     *     caused it, 421 if a browser must use another host
      */
     public record Denial(int status, String message, Fields fields) {
         private static final Denial UNAUTHORIZED =
@@ -46,6 +55,18 @@ public final class AccessControl {
                         401,
                         "This request needs a token: Authorization: Bearer TOKEN.",
                         Fields.of("WWW-Authenticate", "Bearer realm=\"neurocache\""));
+
+        private static final Denial OTHER_SITE =
+                new Denial(403, "Pages of other sites may not use this node.", Fields.EMPTY);
+
+        private static final Denial SHARED_HOST =
+                new Denial(
+                        421,
+                        "This host also serves pages of an origin. Open the dashboard under a name"
+                                + " that starts with \""
+                                + DashboardHosts.PREFIX
+                                + "\", or send a token.",
+                        Fields.EMPTY);
 
         /** The scope that is missing (RFC 6750 §3.1). */
         private static Denial forbidden(Scope needed) {
@@ -91,6 +112,16 @@ public final class AccessControl {
         return new AccessControl(tokens, new BrowserSessions(Clock.systemUTC()), false);
     }
 
+    /** Replaces the routes that decide under which hosts browsers are trusted. */
+    public void replaceRoutes(Routes routes) {
+        hosts = new DashboardHosts(routes);
+    }
+
+    /** Returns the hosts under which browsers are trusted. */
+    public DashboardHosts hosts() {
+        return hosts;
+    }
+
     /** Returns the accepted tokens. */
     public AccessTokens tokens() {
         return tokens;
@@ -108,9 +139,15 @@ public final class AccessControl {
      * @return null if it may
      */
     public @Nullable Denial check(Scope needed, RequestHead request, BooleanSupplier isOwnUser) {
+        if (isFromOtherSite(request) && !isForDashboard(request)) {
+            return Denial.OTHER_SITE;
+        }
         @Nullable Scope granted = scopeOf(request, isOwnUser);
         if (granted == null) {
-            return Denial.UNAUTHORIZED;
+            boolean isMisdirected =
+                    (isFromBrowser(request) || isForDashboard(request))
+                            && hosts.isShared(request.authority());
+            return isMisdirected ? Denial.SHARED_HOST : Denial.UNAUTHORIZED;
         }
         return granted.compareTo(needed) >= 0 ? null : Denial.forbidden(needed);
     }
@@ -126,9 +163,9 @@ public final class AccessControl {
      * valid.
      *
      * @param isSecure whether the browser may send the cookie over encrypted connections only
-     * @return the value of the field {@code Set-Cookie}
+     * @return the fields of the response
      */
-    public String startSession(RequestHead request, BooleanSupplier isOwnUser, boolean isSecure) {
+    public Fields startSession(RequestHead request, BooleanSupplier isOwnUser, boolean isSecure) {
         @Nullable String token = identify(request, isOwnUser);
         return browserSessions.start(token == null ? AccessTokens.REVOKED : token, isSecure);
     }
@@ -137,12 +174,36 @@ public final class AccessControl {
     private @Nullable String identify(RequestHead request, BooleanSupplier isOwnUser) {
         // What a browser sends by itself does not show that its user wants this write.
         boolean isOwnPage = request.isRead() || !hasForeignOrigin(request);
-        if (isOwnPage && isLocal(request, isOwnUser)) {
+        boolean isShared = hosts.isShared(request.authority());
+        if (isOwnPage && !(isShared && isFromBrowser(request)) && isLocal(request, isOwnUser)) {
             return AccessTokens.OWN;
         }
         @Nullable String secret = bearer(request);
         @Nullable String token = secret == null ? null : tokens.find(secret);
-        return token == null && isOwnPage ? browserSessions.tokenOf(request) : token;
+        if (token != null || !isOwnPage || isShared) {
+            return token;
+        }
+        return isForDashboard(request)
+                ? browserSessions.tokenOfCookie(request)
+                : browserSessions.tokenOf(request);
+    }
+
+    /** Returns whether a request is for the files of the dashboard, which have no data. */
+    private static boolean isForDashboard(RequestHead request) {
+        return request.isRead() && request.target().startsWith(DASHBOARD_PATH);
+    }
+
+    /**
+     * Scripts cannot remove these fields. Browsers send the first with each request to loopback.
+     */
+    private static boolean isFromBrowser(RequestHead request) {
+        return request.fields().contains(FETCH_SITE) || request.fields().contains("Origin");
+    }
+
+    /** Another port of the same host is {@code same-site}. */
+    private static boolean isFromOtherSite(RequestHead request) {
+        String site = request.fields().combined(FETCH_SITE);
+        return site != null && !site.equals("same-origin") && !site.equals("none");
     }
 
     /**
@@ -164,14 +225,14 @@ public final class AccessControl {
         boolean isPermitted =
                 isKnown
                         && permitted.stream().anyMatch(range -> range.contains(client))
-                        && !hasForeignOrigin(request);
+                        && !isFromBrowser(request);
         return isPermitted || check(Scope.PURGE, request, isOwnUser) == null;
     }
 
     private boolean isLocal(RequestHead request, BooleanSupplier isOwnUser) {
         return trustsLoopback
                 && isDirect(request)
-                && isLoopbackHost(hostOf(request.authority()))
+                && isLoopbackHost(request.authority())
                 && isOwnUser.getAsBoolean();
     }
 
@@ -214,8 +275,9 @@ public final class AccessControl {
         return colon < 0 ? authority : authority.substring(0, colon);
     }
 
-    private static boolean isLoopbackHost(String host) {
-        String name = host.toLowerCase(Locale.ROOT);
+    /** Returns whether an authority names this host by loopback. */
+    public static boolean isLoopbackHost(String authority) {
+        String name = hostOf(authority).toLowerCase(Locale.ROOT);
         return name.equals("localhost")
                 || name.endsWith(".localhost")
                 || name.equals("[::1]")

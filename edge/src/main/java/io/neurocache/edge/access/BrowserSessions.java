@@ -1,7 +1,11 @@
 package io.neurocache.edge.access;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.SessionCookie;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -12,16 +16,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions of browsers that logged in with a token. A page cannot set the {@code Authorization}
- * field on an event stream or a navigation, but its browser sends a cookie.
+ * Sessions of browsers that logged in with a token. A session has two secrets. Its cookie alone
+ * only opens the files of the dashboard, because a browser sends it to every server on the same
+ * host. Everything else also needs its key, which the dashboard keeps in its storage and sends in
+ * the field {@value #KEY_FIELD}.
  *
  * <p>Keeps at most {@value #MAX_SESSIONS} sessions and drops the oldest first. A session expires
  * after 12 hours, ends when its token is revoked, and does not survive a restart. Safe from any
  * thread.
  */
 public final class BrowserSessions {
-    /** The prefix of the cookie's name. */
-    private static final String COOKIE_PREFIX = "neurocache-session-";
+    /** The field with the key of a session, in requests and in the response that starts it. */
+    static final String KEY_FIELD = "NeuroCache-Session";
 
     static final int MAX_SESSIONS = 64;
     private static final Duration MAX_AGE = Duration.ofHours(12);
@@ -43,7 +49,7 @@ public final class BrowserSessions {
      * @param token as {@link AccessTokens#find} returned it
      * @param end in milliseconds since the epoch
      */
-    private record Session(String token, long end) {}
+    private record Session(String token, String key, long end) {}
 
     /** By id; guarded by itself. */
     private final Map<String, Session> sessions =
@@ -59,7 +65,7 @@ public final class BrowserSessions {
     /** Creates an empty set of sessions. */
     public BrowserSessions(Clock clock) {
         this.clock = clock;
-        this.cookie = COOKIE_PREFIX + random(NAME_BYTES);
+        this.cookie = SessionCookie.PREFIX + random(NAME_BYTES);
     }
 
     private String random(int bytes) {
@@ -73,14 +79,15 @@ public final class BrowserSessions {
      *
      * @param token as {@link AccessTokens#find} returned it
      * @param isSecure whether the browser may send the cookie over encrypted connections only
-     * @return the value of the field {@code Set-Cookie}
+     * @return the fields of the response, with the cookie and the key
      */
-    String start(String token, boolean isSecure) {
+    Fields start(String token, boolean isSecure) {
         String id = random(ID_BYTES);
+        String key = random(ID_BYTES);
         synchronized (sessions) {
-            sessions.put(id, new Session(token, clock.millis() + MAX_AGE.toMillis()));
+            sessions.put(id, new Session(token, key, clock.millis() + MAX_AGE.toMillis()));
         }
-        return cookie(id, MAX_AGE.toSeconds(), isSecure);
+        return Fields.of("Set-Cookie", cookie(id, MAX_AGE.toSeconds(), isSecure), KEY_FIELD, key);
     }
 
     /** Ends the session of a request, if it has one. Returns the value of {@code Set-Cookie}. */
@@ -104,15 +111,32 @@ public final class BrowserSessions {
                 + (isSecure ? "; Secure" : "");
     }
 
-    /** Returns the token that a request's session began with; null without a valid session. */
+    /** Returns the token that a request's session began with; null without its cookie and key. */
     @Nullable String tokenOf(RequestHead request) {
+        Session session = find(request);
+        String key = request.fields().first(KEY_FIELD);
+        return session != null
+                        && key != null
+                        && MessageDigest.isEqual(
+                                key.getBytes(ISO_8859_1), session.key().getBytes(ISO_8859_1))
+                ? session.token()
+                : null;
+    }
+
+    /** Returns the token that a request's session began with; null without its cookie. */
+    @Nullable String tokenOfCookie(RequestHead request) {
+        Session session = find(request);
+        return session == null ? null : session.token();
+    }
+
+    private @Nullable Session find(RequestHead request) {
         Optional<String> id = idOf(request.fields());
         if (id.isEmpty()) {
             return null;
         }
         synchronized (sessions) {
             Session session = sessions.get(id.get());
-            return session != null && clock.millis() < session.end() ? session.token() : null;
+            return session != null && clock.millis() < session.end() ? session : null;
         }
     }
 

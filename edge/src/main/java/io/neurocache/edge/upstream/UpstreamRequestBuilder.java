@@ -6,6 +6,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.CacheKey;
@@ -129,7 +130,7 @@ public final class UpstreamRequestBuilder {
             ClientRequest client, String method, String site, String target, Fields kept) {
         String via = client.visitor().version().number() + " " + pseudonym.get();
         Fields.Builder fields =
-                kept.toBuilder()
+                SessionCookie.removeFrom(kept).toBuilder()
                         .remove("Host")
                         .remove("Expect")
                         .remove("Content-Length")

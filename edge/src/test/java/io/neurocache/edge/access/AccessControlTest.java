@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.testing.EdgeRig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -29,6 +31,8 @@ class AccessControlTest {
     private final AccessTokens tokens = new AccessTokens(AccessToken.of(TOKEN));
     private final AccessControl accessControl =
             new AccessControl(tokens, new BrowserSessions(clock), true);
+
+    private String key = "";
 
     private static int check(
             AccessControl accessControl, Scope scope, RequestHead request, InetAddress remote) {
@@ -160,18 +164,28 @@ class AccessControlTest {
         assertEquals(UNAUTHORIZED, mayWrite(request, address("192.0.2.1")));
     }
 
-    /** Returns the cookie of a browser that logged in with the token. */
+    /** Returns the cookie of a browser that logged in with the token, and remembers the key. */
     private String cookie() {
-        String set = accessControl.sessions().start(AccessTokens.OWN, false);
-        return set.substring(0, set.indexOf(';'));
+        return cookieOf(accessControl.sessions().start(AccessTokens.OWN, false));
+    }
+
+    private String cookieOf(Fields started) {
+        key = started.value(1);
+        return started.value(0).substring(0, started.value(0).indexOf(';'));
+    }
+
+    private RequestHead fromDashboard(String... fields) {
+        RequestHead request = request("cache.example.com", fields);
+        return request.withFields(
+                request.fields().toBuilder().add(BrowserSessions.KEY_FIELD, key).build());
     }
 
     private int read(String... fields) throws UnknownHostException {
-        return mayRead(request("cache.example.com", fields), address("192.0.2.1"));
+        return mayRead(fromDashboard(fields), address("192.0.2.1"));
     }
 
     private int write(String... fields) throws UnknownHostException {
-        return mayWrite(request("cache.example.com", fields), address("192.0.2.1"));
+        return mayWrite(fromDashboard(fields), address("192.0.2.1"));
     }
 
     @Test
@@ -192,6 +206,45 @@ class AccessControlTest {
             })
     void pagesOfOtherSitesMayNotWriteWithASession(String origin) throws Exception {
         assertEquals(UNAUTHORIZED, write("Cookie", cookie(), "Origin", origin));
+    }
+
+    @Test
+    void theCookieAloneOnlyOpensTheFilesOfTheDashboard() throws Exception {
+        Fields stolen = Fields.of("Cookie", cookie(), BrowserSessions.KEY_FIELD, "0".repeat(32));
+        InetAddress remote = address("192.0.2.1");
+        assertEquals(
+                UNAUTHORIZED,
+                mayRead(new RequestHead("GET", "http", "a", "/wire", stolen), remote));
+        assertEquals(UNAUTHORIZED, mayRead(request("a", "Cookie", cookie()), remote));
+        assertEquals(UNAUTHORIZED, mayWrite(request("a", "Cookie", cookie()), remote));
+        assertEquals(ALLOWED, mayRead(new RequestHead("GET", "http", "a", "/ui/", stolen), remote));
+    }
+
+    @Test
+    void browsersAreNotTrustedUnderAHostThatServesAnOrigin() throws Exception {
+        accessControl.replaceRoutes(EdgeRig.routes(OriginAddress.parse("http://localhost")));
+        InetAddress local = address("127.0.0.1");
+        String[] page = {"Sec-Fetch-Site", "same-origin"};
+        assertEquals(421, mayRead(request("localhost", page), local));
+        assertEquals(421, mayWrite(request("localhost", "Origin", "http://localhost"), local));
+        assertEquals(UNAUTHORIZED, read("Cookie", cookie()));
+        assertEquals(ALLOWED, mayWrite(request("neurocache-ui.localhost", page), local));
+        assertEquals(ALLOWED, mayWrite(request("localhost"), local), "a program");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cross-site", "same-site"})
+    void pagesOfOtherSitesMayOnlyLinkToTheDashboard(String site) throws Exception {
+        Fields fields = Fields.of("Sec-Fetch-Site", site);
+        InetAddress local = address("127.0.0.1");
+        assertEquals(
+                403,
+                mayRead(
+                        new RequestHead("GET", "http", "localhost", "/admin/profile", fields),
+                        local));
+        assertEquals(
+                ALLOWED,
+                mayRead(new RequestHead("GET", "http", "localhost", "/ui/", fields), local));
     }
 
     @Test
@@ -230,9 +283,9 @@ class AccessControlTest {
         RequestHead bearer = request("cache.example.com", "Authorization", "Bearer " + SHARED);
         assertEquals(expected, check(accessControl, needed, bearer, address("192.0.2.1")));
 
-        String set = accessControl.startSession(bearer, () -> false, false);
         RequestHead browser =
-                request("cache.example.com", "Cookie", set.substring(0, set.indexOf(';')));
+                fromDashboard(
+                        "Cookie", cookieOf(accessControl.startSession(bearer, () -> false, false)));
         assertEquals(expected, check(accessControl, needed, browser, address("192.0.2.1")));
 
         tokens.replaceShared(Map.of());

@@ -31,23 +31,23 @@ class BrowserSessionsTest {
     }
 
     private boolean has(RequestHead request) {
-        return TOKEN.equals(browserSessions.tokenOf(request));
+        return TOKEN.equals(browserSessions.tokenOfCookie(request));
     }
 
     @Test
     void cookiesAreHttpOnlyAndSameSite() {
-        String cookie = browserSessions.start(TOKEN, false);
+        String cookie = start(false);
         assertTrue(
                 cookie.matches(
                         "neurocache-session-[0-9a-f]{8}=[0-9a-f]{32}; Path=/; Max-Age=43200;"
                                 + " HttpOnly; SameSite=Strict"),
                 cookie);
-        assertTrue(browserSessions.start(TOKEN, true).endsWith("; SameSite=Strict; Secure"));
+        assertTrue(start(true).endsWith("; SameSite=Strict; Secure"));
     }
 
     @Test
     void findsTheSessionCookieAmongOthers() {
-        String pair = pair(browserSessions.start(TOKEN, false));
+        String pair = pair(start(false));
         assertTrue(has(pair));
         assertTrue(has("theme=dark; " + pair + "; x=y"));
         assertTrue(has("theme=dark;" + pair));
@@ -56,7 +56,7 @@ class BrowserSessionsTest {
 
     @Test
     void unknownCookiesAreNotSessions() {
-        String pair = pair(browserSessions.start(TOKEN, false));
+        String pair = pair(start(false));
         assertFalse(has(request()));
         assertFalse(has(""));
         String name = pair.substring(0, pair.indexOf('='));
@@ -69,7 +69,7 @@ class BrowserSessionsTest {
 
     @Test
     void sessionsExpireAfterTwelveHours() {
-        String pair = pair(browserSessions.start(TOKEN, false));
+        String pair = pair(start(false));
         clock.millis += 12 * 3_600_000L - 1;
         assertTrue(has(pair));
         clock.millis += 1;
@@ -78,8 +78,8 @@ class BrowserSessionsTest {
 
     @Test
     void endingASessionDeletesItsCookie() {
-        String one = pair(browserSessions.start(TOKEN, false));
-        String other = pair(browserSessions.start(TOKEN, false));
+        String one = pair(start(false));
+        String other = pair(start(false));
         assertNotEquals(one, other);
         assertEquals(
                 one.substring(0, one.indexOf('='))
@@ -94,24 +94,28 @@ class BrowserSessionsTest {
     @Test
     void nodesOnOneHostUseDifferentCookies() {
         BrowserSessions other = new BrowserSessions(clock);
-        String here = pair(browserSessions.start(TOKEN, false));
-        String there = pair(other.start(TOKEN, false));
+        String here = pair(start(false));
+        String there = pair(other.start(TOKEN, false).value(0));
         assertNotEquals(
                 here.substring(0, here.indexOf('=')), there.substring(0, there.indexOf('=')));
         // A browser sends both cookies to both nodes.
         String both = there + "; " + here;
         assertTrue(has(both));
-        assertTrue(TOKEN.equals(other.tokenOf(request("Cookie", both))));
+        assertTrue(TOKEN.equals(other.tokenOfCookie(request("Cookie", both))));
     }
 
     @Test
     void theOldestSessionIsDroppedAtTheLimit() {
         List<String> pairs = new ArrayList<>();
         for (int i = 0; i < BrowserSessions.MAX_SESSIONS + 1; i++) {
-            pairs.add(pair(browserSessions.start(TOKEN, false)));
+            pairs.add(pair(start(false)));
         }
         assertFalse(has(pairs.getFirst()));
         assertTrue(has(pairs.get(1)));
         assertTrue(has(pairs.getLast()));
+    }
+
+    private String start(boolean isSecure) {
+        return browserSessions.start(TOKEN, isSecure).value(0);
     }
 }

@@ -272,10 +272,10 @@ final class AdminApi {
                             });
             case "POST" -> {
                 if (isAllowed(exchange, Scope.READ)) {
-                    String cookie =
+                    Fields session =
                             accessControl.startSession(
                                     request, exchange::isFromOwnUser, exchange.secure());
-                    responses.empty(exchange, 204, Fields.of("Set-Cookie", cookie));
+                    responses.empty(exchange, 204, session);
                 }
             }
             case "DELETE" -> {

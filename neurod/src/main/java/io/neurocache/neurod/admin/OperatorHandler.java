@@ -5,6 +5,7 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
+import io.neurocache.edge.access.DashboardHosts;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
@@ -188,12 +189,23 @@ public final class OperatorHandler implements ExchangeHandler {
     }
 
     private void ui(Exchange exchange, String path) {
-        if (dashboard.isPublic(path)
-                || accessControl.check(Scope.READ, exchange.request(), exchange::isFromOwnUser)
-                        == null) {
+        RequestHead request = exchange.request();
+        String authority = request.authority();
+        AccessControl.Denial denial =
+                accessControl.check(Scope.READ, request, exchange::isFromOwnUser);
+        if (denial == null || dashboard.isPublic(path)) {
             dashboard.page(exchange, path);
-        } else {
+        } else if (!accessControl.hosts().isShared(authority)) {
             dashboard.signIn(exchange);
+        } else if (AccessControl.isLoopbackHost(authority)
+                && !authority.startsWith(DashboardHosts.PREFIX)) {
+            // Browsers resolve all names under localhost, and treat them as secure without TLS.
+            int colon = authority.lastIndexOf(':');
+            String port = colon > authority.lastIndexOf(']') ? authority.substring(colon) : "";
+            String host = DashboardHosts.PREFIX + "localhost";
+            redirect(exchange, "http://" + host + port + request.target());
+        } else {
+            responses.text(exchange, denial.status(), denial.message(), denial.fields());
         }
     }
 

@@ -103,6 +103,11 @@ class DashboardIT {
                         "origins:\n  - { pattern: \"**\", origin: \"http://127.0.0.1:9\" }\n");
         try (NeurodProcess node = start("--origins", origins.toString())) {
             assertEquals(502, send(request(node, "/")).statusCode());
+            HttpResponse<byte[]> page =
+                    send(request(node, "/ui/cache").header("Sec-Fetch-Site", "none"));
+            assertEquals(
+                    "http://neurocache-ui.localhost:" + node.port() + "/ui/cache",
+                    field(page, "location"));
         }
     }
 
@@ -135,26 +140,27 @@ class DashboardIT {
             assertEquals(204, signedIn.statusCode());
             String cookie = field(signedIn, "set-cookie");
             assertTrue(cookie.contains("; HttpOnly") && cookie.contains("; SameSite=Strict"));
-            String session = cookie.substring(0, cookie.indexOf(';'));
+            String[] session = {
+                "Cookie",
+                cookie.substring(0, cookie.indexOf(';')),
+                "NeuroCache-Session",
+                field(signedIn, "neurocache-session")
+            };
 
-            assertEquals(
-                    200,
-                    send(forwarded(node, "/admin/top").header("Cookie", session)).statusCode());
+            assertEquals(200, send(forwarded(node, "/admin/top").headers(session)).statusCode());
             HttpRequest.Builder foreign =
                     command(forwarded(node, "/admin/cluster"), "{\"op\":\"snapshot\"}")
-                            .header("Cookie", session)
+                            .headers(session)
                             .header("Origin", "https://evil.example");
             assertEquals(401, send(foreign).statusCode());
             HttpRequest.Builder own =
                     command(forwarded(node, "/admin/cluster"), "{\"op\":\"snapshot\"}")
-                            .header("Cookie", session)
+                            .headers(session)
                             .header("Origin", "http://127.0.0.1:" + node.port());
             assertEquals(200, send(own).statusCode());
 
-            send(forwarded(node, "/admin/session").header("Cookie", session).DELETE());
-            assertEquals(
-                    401,
-                    send(forwarded(node, "/admin/top").header("Cookie", session)).statusCode());
+            send(forwarded(node, "/admin/session").headers(session).DELETE());
+            assertEquals(401, send(forwarded(node, "/admin/top").headers(session)).statusCode());
         }
     }
 

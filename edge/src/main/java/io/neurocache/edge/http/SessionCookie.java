@@ -1,0 +1,39 @@
+package io.neurocache.edge.http;
+
+import java.util.StringJoiner;
+
+/**
+ * The cookie of a dashboard's session. Browsers send it to all paths and ports of a host, so it may
+ * be in any request. Stateless; safe from any thread.
+ */
+public final class SessionCookie {
+    /** The start of its name, which is different on each node. */
+    public static final String PREFIX = "neurocache-session-";
+
+    private SessionCookie() {}
+
+    /** Returns the fields of a request without the cookies of any node. */
+    public static Fields removeFrom(Fields request) {
+        if (request.all("Cookie").stream().noneMatch(line -> line.contains(PREFIX))) {
+            return request;
+        }
+        Fields.Builder kept = Fields.builder(request.count());
+        request.forEach((name, value) -> {
+            String others = name.equalsIgnoreCase("Cookie") ? others(value) : value;
+            if (!others.isEmpty() || value.isEmpty()) {
+                kept.add(name, others);
+            }
+        });
+        return kept.build();
+    }
+
+    private static String others(String line) {
+        StringJoiner others = new StringJoiner(";");
+        for (String pair : line.split(";", -1)) {
+            if (!Tokens.trim(pair).startsWith(PREFIX)) {
+                others.add(pair);
+            }
+        }
+        return Tokens.trim(others.toString());
+    }
+}

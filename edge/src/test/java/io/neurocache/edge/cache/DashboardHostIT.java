@@ -1,0 +1,52 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Origins and their pages stay apart from the dashboard. */
+class DashboardHostIT {
+    private static final String HOST = "neurocache-ui.localhost";
+    private static final String PAGE = "of the origin";
+
+    @TempDir Path folder;
+
+    @Test
+    void noOriginGetsTheCookieOfASession() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            for (String method : List.of("GET", "POST")) {
+                rig.ask(method, "localhost", "/a", "Cookie: a=1; neurocache-session-1=x; b=2");
+                assertEquals("a=1; b=2", origin.requests().getLast().field("Cookie"));
+                rig.ask(method, "localhost", "/b", "Cookie: neurocache-session-2=x");
+                assertNull(origin.requests().getLast().field("Cookie"));
+            }
+        }
+    }
+
+    @Test
+    void underTheHostOfTheDashboardOnlyItsOwnScriptGetsContentOfAnOrigin() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            String own = "Sec-Fetch-Site: same-origin";
+            for (String target : List.of("/", "/a.html", "/cache/a.html", "//ui/", "/%75i/")) {
+                assertFalse(rig.ask("GET", HOST, target).contains(PAGE), target);
+                assertFalse(rig.ask("POST", HOST, target).contains(PAGE), target);
+                assertFalse(
+                        rig.ask("GET", HOST, target, own, "Sec-Fetch-Dest: document")
+                                .contains(PAGE),
+                        target);
+            }
+            assertEquals(List.of(), origin.requests());
+            assertTrue(rig.ask("GET", HOST, "/", own, "Sec-Fetch-Dest: empty").contains(PAGE));
+        }
+    }
+}
