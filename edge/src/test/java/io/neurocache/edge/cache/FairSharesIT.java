@@ -72,6 +72,7 @@ class FairSharesIT {
                     with.send("HTTP/1.1 " + (isSignedIn ? "200 OK" : "401 Unauthorized"));
                     with.send("\r\nContent-Length: 0\r\n\r\n");
                 }
+                case "/empty" -> respond(with, "");
                 case "/slow" -> {
                     finish.await();
                     respond(with, "slow");
@@ -272,7 +273,7 @@ class FairSharesIT {
     void aBodyThatTheOriginIgnoresIsNoPartOfTheNextRequest(String method) throws Exception {
         String smuggled = "GET /mine.js HTTP/1.1\r\nX-Rest: ";
         String rest = "Content-Length: " + smuggled.length() + "\r\n\r\n" + smuggled;
-        readHead(send(connect(0), method + " /logo.png", rest));
+        readHead(send(connect(0), method + " /empty", rest));
         Await.until(() -> rig.edge().originCounters().holding() == 0, () -> "still running");
 
         assertEquals("content of /app.js", rig.get("/app.js").body());

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** HTTP/2 to an origin that is a real server with its production limits. */
 class Http2OriginIT {
@@ -176,6 +177,21 @@ class Http2OriginIT {
         paused.forEach(call -> call.with(OriginCall::resume).await());
         assertEquals(6L * MANY, origin.handler.bytesPassed.get());
         assertEquals(1, rig.counters().connects());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 256})
+    void aVisitorIsServedBesideUnreadResponsesOnAllStreams(int clients) {
+        OriginGroup group = group(false, Http2.ON);
+        List<RecordedCall> paused = new ArrayList<>();
+        for (int i = 0; i < 256; i++) {
+            RecordedCall call = rig.call(group).from(i % clients);
+            paused.add(call.onHead(() -> call.call().pause()).send(OriginRig.get("/begun"), 0));
+        }
+        OriginRig.await("the responses", () -> paused.stream().allMatch(c -> c.status() == 200));
+
+        assertEquals(200, rig.send(group, OriginRig.get("/x")).await().status());
+        paused.forEach(call -> call.with(OriginCall::cancel));
     }
 
     /** An upload that the origin does not read is held back, too. */
