@@ -52,6 +52,11 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         /** There is no upstream: the object has no origin, and no peer is known to have it. */
         ABSENT;
 
+        /** Returns whether a field of the request may be the cause, as when a firewall drops it. */
+        public boolean mayDependOnRequest() {
+            return this == CLOSED || this == MALFORMED;
+        }
+
         /** Returns the status for the client (RFC 9110 §15.6). */
         public int status() {
             return switch (this) {

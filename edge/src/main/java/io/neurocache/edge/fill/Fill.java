@@ -586,7 +586,14 @@ final class Fill implements OriginListener {
         shared.recordFailure(request.key(), failure, state == State.STREAMING);
         OriginListener receiver = relay;
         switch (state) {
-            case AWAITING_HEAD -> close(() -> delivery.fail(failure));
+            case AWAITING_HEAD -> {
+                if (failure.kind().mayDependOnRequest()) {
+                    // As after an error response: the others do not wait for such a request again.
+                    shared.uncacheable()
+                            .add(request.key(), failure.kind().status(), System.nanoTime());
+                }
+                close(() -> delivery.fail(failure));
+            }
             case STREAMING, CLOSED -> close(Fill::deliverNothing);
             case RELAYING ->
                     close(receiver == null ? Fill::deliverNothing : () -> receiver.failed(failure));

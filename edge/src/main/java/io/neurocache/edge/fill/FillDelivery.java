@@ -114,10 +114,11 @@ final class FillDelivery {
                 });
     }
 
-    /** Reports a failure to all. An overload may concern only the share of the initiator. */
+    /** Reports a failure to all. It may concern only the share of the initiator, or its request. */
     void fail(OriginFailure failure) {
         boolean isPurged = isPurged();
-        if (failure.kind() == OriginFailure.Kind.OVERLOADED) {
+        if (failure.kind() == OriginFailure.Kind.OVERLOADED
+                || failure.kind().mayDependOnRequest()) {
             dismissJoined(failure);
         }
         waiting.takeAll(

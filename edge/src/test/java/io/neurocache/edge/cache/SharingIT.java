@@ -73,6 +73,32 @@ class SharingIT {
     }
 
     @Test
+    void aRequestThatTheOriginDropsDoesNotFailThoseThatJoinedIt() throws Exception {
+        CountDownLatch joined = new CountDownLatch(1);
+        Conversation.Answer answer =
+                (request, with) -> {
+                    if ("bad".equals(request.field("User-Agent"))) {
+                        joined.await();
+                        with.reset();
+                    } else {
+                        with.send(response("200 OK", OLD, "page"));
+                    }
+                };
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<HttpResponse<String>> bad =
+                    clients.submit(() -> rig.get("/", "User-Agent", "bad"));
+            Await.until(() -> origin.requests().size() == 1, () -> "no fetch");
+            Future<HttpResponse<String>> good = clients.submit(() -> rig.get("/"));
+            Await.until(() -> rig.edge().inspector().inUse().waiting() == 2, () -> "not joined");
+            joined.countDown();
+            assertEquals(502, bad.get().statusCode());
+            assertEquals("page", good.get().body());
+        }
+    }
+
+    @Test
     void aPermissionThatA304AddsIsNotStoredForOthers() throws Exception {
         Conversation.Answer answer =
                 (request, with) ->
