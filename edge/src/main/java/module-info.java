@@ -27,6 +27,7 @@ module io.neurocache.edge {
     requires com.fasterxml.jackson.core;
     requires org.apache.commons.codec;
     requires org.slf4j;
+    requires jdk.management;
 
     exports io.neurocache.edge;
     exports io.neurocache.edge.access;

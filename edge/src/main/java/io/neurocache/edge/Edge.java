@@ -28,6 +28,7 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.reporting.CatalogReporter;
 import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.server.IoThreads;
+import io.neurocache.edge.server.MemoryBudget;
 import io.neurocache.edge.server.ServerCounters;
 import io.neurocache.edge.server.ServerLimits;
 import io.neurocache.edge.server.ServerOptions;
@@ -173,14 +174,18 @@ public final class Edge implements LocalCache, AutoCloseable {
 
     private ServerOptions serverOptions(InetSocketAddress address) {
         Limits limits = config.limits();
+        ServerLimits defaults = ServerLimits.defaults();
         ServerLimits serverLimits =
                 new ServerLimits(
                         limits.maxHeaderBytes(),
                         limits.maxUriBytes(),
                         Long.MAX_VALUE,
-                        limits.maxConnections(),
+                        limits.maxConnections() == 0
+                                ? defaults.connections()
+                                : limits.maxConnections(),
                         limits.maxStreams(),
-                        limits.minUploadBytesPerSecond());
+                        limits.minUploadBytesPerSecond(),
+                        defaults.memoryBytes());
         ServerTimeouts timeouts =
                 ServerTimeouts.defaults()
                         .withHeader(limits.headerTimeout())
@@ -415,6 +420,11 @@ public final class Edge implements LocalCache, AutoCloseable {
     /** Returns the counters of the HTTP servers. */
     public ServerCounters serverCounters() {
         return server().counters();
+    }
+
+    /** Returns the memory budget of the HTTP servers. */
+    public MemoryBudget memory() {
+        return server().memory();
     }
 
     /** Returns the certificates for new connections. The edge must be listening. */

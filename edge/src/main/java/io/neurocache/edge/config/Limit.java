@@ -46,11 +46,12 @@ public enum Limit {
     MAX_CONNECTIONS(
             "max-connections",
             Unit.COUNT,
-            20_000,
-            16,
+            0,
+            0,
             1_000_000,
-            "Open connections, counted separately for TCP and QUIC; further ones are closed at"
-                    + " once. Must fit in the process's file limit (ulimit -n)."),
+            "Open TCP connections on all listeners; at the limit, the address with most loses one."
+                    + " 0 for as many as fit the memory budget and the process's file limit (ulimit"
+                    + " -n)."),
     IDLE_TIMEOUT(
             "idle-timeout",
             Unit.MILLIS,

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param maxUriBytes {@link Limit#MAX_URI}
  * @param maxBodyBytes {@link Limit#MAX_BODY}
  * @param maxStreams {@link Limit#MAX_STREAMS}
- * @param maxConnections {@link Limit#MAX_CONNECTIONS}
+ * @param maxConnections {@link Limit#MAX_CONNECTIONS}; 0 for as many as fit
  * @param idleTimeout {@link Limit#IDLE_TIMEOUT}
  * @param headerTimeout {@link Limit#HEADER_TIMEOUT}
  * @param minUploadBytesPerSecond {@link Limit#MIN_UPLOAD_RATE}

@@ -2,6 +2,8 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Budget;
+import io.neurocache.base.Check;
 import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Route;
@@ -14,6 +16,7 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.MissReason;
+import io.neurocache.edge.server.MemoryBudget.Share;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>If a handler sends more or less than its Content-Length, or a body where none is allowed, the
  * response is aborted. Otherwise the client could take the next response for the rest of this one.
  */
-abstract class BaseExchange implements Exchange, FinishedResponse {
+abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyReader.Source {
     private static final Logger LOG = LoggerFactory.getLogger(BaseExchange.class);
     private static final long UNKNOWN = -1;
 
@@ -60,6 +63,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
     }
 
     final ServerContext serverContext;
+    final Share share;
     RequestBodyReader body;
     private final RequestHead request;
     private final Visitor visitor;
@@ -80,10 +84,20 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
     private @Nullable FieldChanges fieldChanges;
     private String upstream = "";
     private @Nullable Listener listener;
+    private long heldBytes;
+    private boolean isDisposed;
+    private long bytesSeen;
+    private long silentSinceNanos = startNanos;
 
+    /**
+     * Creates an exchange.
+     *
+     * @param share of the connection or stream; moved to the visitor
+     */
     BaseExchange(
             ServerContext serverContext,
             EventLoop loop,
+            Share share,
             Visitor connected,
             RequestHead request,
             long bodyLength) {
@@ -92,11 +106,14 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
         this.protocol = connected.version();
         this.request = serverContext.handler.received(request);
         this.visitor = serverContext.handler.identify(this.request, connected);
+        this.share = share;
+        share.moveTo(Budget.clientOf(visitor.address()));
         this.requestBodyLength = bodyLength;
         this.body =
                 bodyLength == 0
-                        ? RequestBodyReader.absent(serverContext.counters)
+                        ? RequestBodyReader.absent(this, serverContext.counters)
                         : new RequestBodyReader(
+                                this,
                                 protocol.isMultiplexed() && request.isGrpc()
                                         ? null
                                         : serverContext.uploadRate(),
@@ -232,7 +249,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
         status = head.status();
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
         if (webSocket) {
-            body = RequestBodyReader.ofWebSocket(serverContext.counters);
+            body = RequestBodyReader.ofWebSocket(this, serverContext.counters);
         }
         sendHead(
                 head,
@@ -309,6 +326,42 @@ abstract class BaseExchange implements Exchange, FinishedResponse {
         if (phase == Phase.ENDED) {
             newListener.closed(complete);
         }
+    }
+
+    @Override
+    public final boolean hold(long bytes) {
+        checkLoop();
+        if (isDisposed || !share.charge(bytes)) {
+            return false;
+        }
+        heldBytes += bytes;
+        return true;
+    }
+
+    @Override
+    public final void release(long bytes) {
+        checkLoop();
+        if (!isDisposed && share.isOpen()) {
+            Check.argument(bytes <= heldBytes, "more than was held", bytes);
+            heldBytes -= bytes;
+            share.release(bytes);
+        }
+    }
+
+    /** Releases what is held, when the connection continues without this exchange. */
+    final void dispose() {
+        release(heldBytes);
+        isDisposed = true;
+    }
+
+    /** Returns whether no byte has passed for too long. Must be called regularly. */
+    final boolean isSilent(long nowNanos) {
+        long bytes = body.receivedBytes() + bodyBytes + status;
+        if (bytes != bytesSeen) {
+            bytesSeen = bytes;
+            silentSinceNanos = nowNanos;
+        }
+        return nowNanos - silentSinceNanos > serverContext.timeouts.silence().toNanos();
     }
 
     // ---- For the response listener.

@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
+import io.neurocache.edge.server.MemoryBudget.Share;
 
 /**
  * Flushes a channel once per event loop iteration, so that head, body and end of a response take
@@ -8,10 +9,12 @@ import io.netty.channel.Channel;
  */
 final class FlushConsolidator implements Runnable {
     private final Channel channel;
+    private final Share share;
     private boolean scheduled;
 
-    FlushConsolidator(Channel channel) {
+    FlushConsolidator(Channel channel, Share share) {
         this.channel = channel;
+        this.share = share;
     }
 
     void schedule() {
@@ -24,6 +27,8 @@ final class FlushConsolidator implements Runnable {
     @Override
     public void run() {
         scheduled = false;
+        // Thousands of flushes may be queued before the task that closes the losers.
+        share.evictLosers();
         channel.flush();
     }
 }

@@ -3,65 +3,45 @@ package io.neurocache.edge.server;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how often one connection may do things that cost the server more than the client. Confined
- * to the event loop.
- *
- * <p>The limits are the same for HTTP/2 and HTTP/3. Netty itself counts the resets of HTTP/2.
+ * A token bucket for what one HTTP/2 or HTTP/3 connection does without waiting for a result, and
+ * what costs the server more than the client. Confined to the event loop.
  */
 final class FrequencyLimit {
-    /** Requests that are cancelled, or that the server has to abort. */
-    static final int MAX_RESETS = 200;
+    static final int BURST = 200;
+    static final int PER_SECOND = 50;
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
 
-    static final int RESET_SECONDS = 30;
+    private final Runnable onExcess;
 
-    /** Frames that neither start a request nor carry part of one. */
-    private static final int MAX_CONTROL_FRAMES = 500;
+    /** When the bucket is full again. */
+    private long fullNanos;
 
-    private static final int CONTROL_SECONDS = 10;
+    private boolean isExceeded;
 
-    /** The number of completed requests that make up for a cancelled one. */
-    private static final int RESPONSES_PER_RESET = 10;
-
-    private final int max;
-    private final long windowNanos;
-    private long windowStartNanos = System.nanoTime();
-    private int left;
-    private boolean exceeded;
-
-    private FrequencyLimit(int max, int windowSeconds) {
-        this.max = max * RESPONSES_PER_RESET;
-        this.windowNanos = TimeUnit.SECONDS.toNanos(windowSeconds);
-        this.left = this.max;
+    /**
+     * Creates a full bucket.
+     *
+     * @param onExcess called for the first event above the limit
+     */
+    FrequencyLimit(long nowNanos, Runnable onExcess) {
+        this.fullNanos = nowNanos;
+        this.onExcess = onExcess;
     }
 
-    static FrequencyLimit ofResets() {
-        return new FrequencyLimit(MAX_RESETS, RESET_SECONDS);
-    }
-
-    static FrequencyLimit ofControlFrames() {
-        return new FrequencyLimit(MAX_CONTROL_FRAMES, CONTROL_SECONDS);
-    }
-
-    /** Counts an event. Returns true for the first one above the limit. */
-    boolean addOne() {
-        if (exceeded) {
-            return false;
+    /** Counts an event. */
+    void count(long nowNanos) {
+        fullNanos = (fullNanos - nowNanos < 0 ? nowNanos : fullNanos) + INTERVAL_NANOS;
+        if (!isExceeded && fullNanos - nowNanos > BURST * INTERVAL_NANOS) {
+            isExceeded = true;
+            onExcess.run();
         }
-        long nowNanos = System.nanoTime();
-        if (nowNanos - windowStartNanos > windowNanos) {
-            windowStartNanos = nowNanos;
-            left = max;
-        }
-        left -= RESPONSES_PER_RESET;
-        exceeded = left <= 0;
-        return exceeded;
     }
 
     /**
-     * Credits a completed request. A peer sends the requests of all its clients over one
-     * connection, and some of these always disconnect early.
+     * Credits a request that was not wasted with a tenth of an event. A peer or proxy sends the
+     * requests of all its clients over one connection, and some of these always leave at once.
      */
     void credit() {
-        left = Math.min(max, left + 1);
+        fullNanos -= INTERVAL_NANOS / 10;
     }
 }

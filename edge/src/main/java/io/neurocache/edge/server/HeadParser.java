@@ -117,6 +117,11 @@ final class HeadParser {
         return scanned;
     }
 
+    /** Returns the number of field lines so far. */
+    int fieldCount() {
+        return fieldCount;
+    }
+
     /** Returns the length of the empty lines before the head in bytes. */
     int headStart() {
         return headStart;

@@ -17,6 +17,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.Http1Message.Rejected;
 import io.neurocache.edge.server.Http1Message.Request;
+import io.neurocache.edge.server.MemoryBudget.Share;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         CLOSING
     }
 
+    final Share share;
     private final ServerContext serverContext;
     private final boolean secure;
     private final FlushConsolidator flush;
@@ -69,7 +71,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private long webSocketBytes = -1;
 
     Http1Connection(ServerContext serverContext, Channel channel, boolean secure) {
-        this.flush = new FlushConsolidator(channel);
+        this.share = TcpGuard.of(channel.pipeline()).share;
+        this.flush = new FlushConsolidator(channel, share);
         this.serverContext = serverContext;
         this.secure = secure;
         this.decoder = new Http1Decoder(this, serverContext.limits, secure);
@@ -86,7 +89,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     /** A client that does not read its responses gets no more of them. */
     @Override
     public boolean wantsHead() {
-        return state == State.IDLE && context().channel().isWritable();
+        return state == State.IDLE && share.isOpen() && context().channel().isWritable();
     }
 
     @Override
@@ -166,7 +169,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         serverContext.counters.request(protocol);
         Http1Exchange started = new Http1Exchange(serverContext, this, protocol, request);
         exchange = started;
-        serverContext.handler.handle(started);
+        if (started.hold(MemoryBudget.bytesOf(request.head()))) {
+            serverContext.handler.handle(started);
+        }
     }
 
     private void content(HttpContent content) {
@@ -252,6 +257,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             closeGracefully();
         } else if (current.body.inputEnded()) {
             exchange = null;
+            current.dispose();
             if (serverContext.draining() && !decoder.headStarted()) {
                 // This response was sent before the drain began, with keep-alive.
                 closeGracefully();
@@ -400,6 +406,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         Http1Exchange current = exchange();
         if (current.body.tooSlow(nowNanos)) {
             rejectBody(408, "the request body is too slow");
+        } else if (current.isSilent(nowNanos)) {
+            reject(504, "the request took too long");
         } else if (current.status() == 101) {
             checkWebSocket(current, nowNanos);
         }

@@ -10,8 +10,11 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.server.Http1Message.Rejected;
@@ -60,6 +63,13 @@ final class Http1Decoder extends HttpRequestDecoder {
     private boolean discarding;
     private boolean decoding;
     private boolean webSocket;
+
+    /** The size to which Netty's buffer for lines may have grown. It never shrinks. */
+    private int lineBufferBytes;
+
+    /** The field lines that Netty has parsed since a head began or ended. */
+    private int fieldLines;
+
     private @Nullable ChannelHandlerContext context;
 
     Http1Decoder(Demand demand, ServerLimits limits, boolean secure) {
@@ -83,6 +93,21 @@ final class Http1Decoder extends HttpRequestDecoder {
         if (!decoding) {
             channelRead(ctx, Unpooled.EMPTY_BUFFER);
         }
+    }
+
+    /** Returns the memory that the decoder holds. An incomplete head is in it twice. */
+    long heldBytes() {
+        long fields = (long) MemoryBudget.FIELD_BYTES * (parser.fieldCount() + fieldLines);
+        return (long) internalBuffer().capacity() + parser.length() + fields + lineBufferBytes;
+    }
+
+    /** Limits the number of trailer fields, which Netty only limits in bytes. */
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        if (++fieldLines > RequestCheck.MAX_FIELD_LINES) {
+            throw new TooLongHttpHeaderException("too many trailer fields");
+        }
+        return super.splitHeaderName(line, start, length);
     }
 
     /** Discards all further input. */
@@ -192,6 +217,7 @@ final class Http1Decoder extends HttpRequestDecoder {
         } else if (out.getLast() instanceof LastHttpContent) {
             inBody = false;
             inTrailers = false;
+            fieldLines = 0;
         }
     }
 
@@ -261,6 +287,13 @@ final class Http1Decoder extends HttpRequestDecoder {
             reject(new Rejected(400, "the head is malformed"), in, out);
             return;
         }
+        // Chunk extensions and trailers may be as long as a head.
+        int lineBytes =
+                request.bodyLength() < 0
+                        ? limits.headerBytes() + limits.uriBytes()
+                        : parser.length();
+        lineBufferBytes = Math.max(lineBufferBytes, 2 * lineBytes);
+        fieldLines = 0;
         inBody = true;
         out.add(request);
     }

@@ -38,6 +38,7 @@ final class Http1Exchange extends BaseExchange {
         super(
                 serverContext,
                 connection.context().channel().eventLoop(),
+                connection.share,
                 ServerContext.connected(
                         connection.context().channel(),
                         ProxyProtocol.clientAddress(connection.context().channel()),
@@ -96,8 +97,12 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     public boolean isWritable() {
-        return !ended() && connection.context().channel().isWritable();
+        return !ended() && share.isOpen() && connection.context().channel().isWritable();
     }
+
+    /** Does nothing: TCP's window opens as the connection reads. */
+    @Override
+    public void consumed(int bytes) {}
 
     @Override
     void bodyRequested() {

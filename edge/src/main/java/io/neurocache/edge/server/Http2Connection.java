@@ -2,7 +2,6 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -18,6 +17,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
 import io.netty.handler.codec.http2.Http2FrameCodec;
@@ -27,20 +27,31 @@ import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2PingFrame;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2SettingsFrame;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.codec.http2.Http2StreamChannelOption;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.server.MemoryBudget.Share;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages an HTTP/2 connection: settings, flow-control windows, limits on frames that cost the
  * server more than the client, idle timeout and GOAWAY. Confined to the event loop.
  */
 final class Http2Connection extends ChannelInboundHandlerAdapter {
-    private static final int STREAM_WINDOW_BYTES = 256 << 10;
-    private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
+    /** The window of a new stream. It grows with an upload. */
+    static final int STREAM_WINDOW_BYTES = 256 << 10;
+
+    /** Windows take no memory: what arrives and has to wait is charged. */
+    private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
+
+    /** The codec and its two HPACK tables. */
+    private static final int CODEC_BYTES = 16 << 10;
+
     private static final int DEFAULT_WINDOW_BYTES = 65_535;
     private static final int MAX_EMPTY_DATA_FRAMES = 10;
     private static final int MAX_QUEUED_CONTROL_FRAMES = 1_000;
@@ -49,7 +60,9 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** Disables Netty's timeout: the default of 0 would close open streams right after GOAWAY. */
     private static final int NO_SHUTDOWN_TIMEOUT = -1;
 
+    final FlushConsolidator flush;
     private final ServerContext serverContext;
+    private final StreamInput.Connection streams;
     private final Http2FrameCodec codec;
     private final Channel channel;
     private final DeadlineCheck deadlineCheck =
@@ -59,46 +72,89 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
                     checkIdle(nowNanos);
                 }
             };
-    private final FrequencyLimit controlFrames = FrequencyLimit.ofControlFrames();
+
+    private boolean hasSentData;
     private long lastBusyNanos = System.nanoTime();
 
-    private Http2Connection(ServerContext serverContext, Http2FrameCodec codec, Channel channel) {
+    private Http2Connection(
+            ServerContext serverContext, Http2FrameCodec codec, Channel channel, boolean secure) {
+        Share share = TcpGuard.of(channel.pipeline()).share;
         this.serverContext = serverContext;
         this.codec = codec;
         this.channel = channel;
+        this.flush = new FlushConsolidator(channel, share);
+        this.streams =
+                new StreamInput.Connection(
+                        serverContext,
+                        HttpVersion.HTTP_2,
+                        ProxyProtocol.clientAddress(channel),
+                        secure,
+                        share,
+                        new FrequencyLimit(System.nanoTime(), this::endExcess));
     }
 
     static void addTo(ChannelPipeline pipeline, ServerContext serverContext, boolean secure) {
-        Http2FrameCodec codec =
+        CodecBuilder builder =
                 new CodecBuilder(error ->
                         countRejection(
                                 serverContext,
                                 pipeline.channel(),
-                                error instanceof HeaderListSizeException ? 431 : 400))
-                        .initialSettings(
+                                error instanceof HeaderListSizeException ? 431 : 400));
+        Http2FrameCodec codec =
+                builder.initialSettings(
                                 new Http2Settings()
                                         .maxConcurrentStreams(serverContext.limits.streams())
                                         .maxHeaderListSize(serverContext.limits.headerBytes())
                                         .initialWindowSize(STREAM_WINDOW_BYTES))
                         .gracefulShutdownTimeoutMillis(NO_SHUTDOWN_TIMEOUT)
-                        .encoderEnforceMaxRstFramesPerWindow(
-                                FrequencyLimit.MAX_RESETS, FrequencyLimit.RESET_SECONDS)
                         .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
                         .build();
-        FlushConsolidator flush = new FlushConsolidator(pipeline.channel());
-        Http2MultiplexHandler streams =
+        Http2StreamOrder frames = Objects.requireNonNull(builder.frames);
+        TcpGuard guard = TcpGuard.of(pipeline);
+        codec.setCumulator(guard.frameInput);
+        guard.measureProtocol(() -> CODEC_BYTES + frames.heldBytes());
+        var connection = new Http2Connection(serverContext, codec, pipeline.channel(), secure);
+        Http2MultiplexHandler multiplexer =
                 new Http2MultiplexHandler(
                         new ChannelInitializer<Http2StreamChannel>() {
                             @Override
                             protected void initChannel(Http2StreamChannel stream) {
-                                stream.pipeline()
-                                        .addLast(
-                                                new Http2StreamHandler(
-                                                        serverContext, stream, flush, secure));
+                                connection.opened(stream);
                             }
                         });
-        pipeline.addLast(
-                codec, streams, new Http2Connection(serverContext, codec, pipeline.channel()));
+        pipeline.addLast(codec, multiplexer, connection);
+    }
+
+    private void opened(Http2StreamChannel stream) {
+        stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, false);
+        stream.pipeline().addLast(new Http2StreamHandler(streams, new Http2Output(stream, this)));
+    }
+
+    /** Called for each DATA frame of a response. */
+    void sentData() {
+        hasSentData = true;
+    }
+
+    /** Enlarges the window of a stream if memory is plentiful. Returns whether it did. */
+    boolean growWindow(Http2StreamChannel stream, int bytes) {
+        Http2Stream state = codec.connection().stream(stream.stream().id());
+        if (state == null || !streams.share().isPlentiful()) {
+            return false;
+        }
+        try {
+            codec.connection().local().flowController().incrementWindowSize(state, bytes);
+            return true;
+        } catch (Http2Exception e) {
+            throw new IllegalStateException("a window is far below the maximum", e);
+        }
+    }
+
+    /** Drops the frames of a reset stream. Netty keeps them until RST_STREAM has been sent. */
+    void dropFrames(Http2StreamChannel stream) {
+        Http2Stream state = codec.connection().stream(stream.stream().id());
+        if (state != null) {
+            state.close();
+        }
     }
 
     /** Counts and records a request that the codec rejects before a handler learns of it. */
@@ -121,6 +177,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         private static final int CHUNK_BYTES = 16 << 10;
 
         private final Consumer<StreamException> rejections;
+        private @Nullable Http2StreamOrder frames;
 
         CodecBuilder(Consumer<StreamException> rejections) {
             this.rejections = rejections;
@@ -139,16 +196,17 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
                 Http2ConnectionDecoder decoder,
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings) {
-            Http2FrameReader frames =
+            Http2FrameReader reader =
                     new DefaultHttp2FrameReader(
                             new DefaultHttp2HeadersDecoder(
                                     true, Objects.requireNonNull(settings.maxHeaderListSize())),
                             MAX_SMALL_CONTINUATIONS);
+            frames = new Http2StreamOrder(reader, encoder.connection(), rejections);
             return new OrderedBuilder(
                             new DefaultHttp2ConnectionDecoder(
                                     encoder.connection(),
                                     encoder,
-                                    new Http2StreamOrder(frames, encoder.connection(), rejections),
+                                    frames,
                                     promisedRequestVerifier(),
                                     true,
                                     true,
@@ -167,8 +225,8 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
      */
     private static final class OrderedBuilder extends Http2FrameCodecBuilder {
         OrderedBuilder(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
-            decoderEnforceMaxRstFramesPerWindow(
-                    FrequencyLimit.MAX_RESETS, FrequencyLimit.RESET_SECONDS);
+            // Netty would count every RST_STREAM; see StreamInput.cancelled.
+            decoderEnforceMaxRstFramesPerWindow(0, 0);
             decoderEnforceMaxConsecutiveEmptyDataFrames(MAX_EMPTY_DATA_FRAMES);
             codec(decoder, encoder);
         }
@@ -190,8 +248,11 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
-        if (msg instanceof Http2PingFrame || msg instanceof Http2SettingsFrame) {
-            countControlFrame(ctx);
+        if (msg instanceof Http2PingFrame && hasSentData) {
+            // gRPC clients answer data with a ping, to measure the bandwidth.
+            hasSentData = false;
+        } else if (msg instanceof Http2PingFrame || msg instanceof Http2SettingsFrame) {
+            streams.waste().count(System.nanoTime());
         }
         ReferenceCountUtil.release(msg);
     }
@@ -219,15 +280,14 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         Futures.ignored(ctx.close());
     }
 
-    private void countControlFrame(ChannelHandlerContext ctx) {
-        if (controlFrames.addOne()) {
-            serverContext.counters.countRejection(RejectReason.MALFORMED);
-            Futures.ignored(
-                    ctx.writeAndFlush(
-                                    new DefaultHttp2GoAwayFrame(
-                                            Http2Error.ENHANCE_YOUR_CALM, Unpooled.EMPTY_BUFFER))
-                            .addListener(ChannelFutureListener.CLOSE));
-        }
+    /** Ends the connection without waiting for a client that may not be reading. */
+    private void endExcess() {
+        serverContext.counters.countRejection(RejectReason.MALFORMED);
+        Futures.ignored(
+                channel.writeAndFlush(
+                        new DefaultHttp2GoAwayFrame(
+                                Http2Error.ENHANCE_YOUR_CALM, Unpooled.EMPTY_BUFFER)));
+        Futures.ignored(channel.pipeline().context(codec).close());
     }
 
     private void checkIdle(long nowNanos) {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameStream;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -26,18 +27,17 @@ final class Http2Output implements StreamOutput {
         }
     }
 
-    private final Http2StreamChannel channel;
-    private final FlushConsolidator flush;
+    /** Enough for 160 Mbit/s or more from 100 ms away. */
+    private static final int MAX_WINDOW_BYTES = 4 << 20;
 
-    /**
-     * Creates the output of a stream.
-     *
-     * @param flush the consolidator of the connection, whose codec holds the frames of all streams
-     *     until one flush sends them
-     */
-    Http2Output(Http2StreamChannel channel, FlushConsolidator flush) {
+    private final Http2StreamChannel channel;
+    private final Http2Connection connection;
+    private int windowBytes = Http2Connection.STREAM_WINDOW_BYTES;
+    private long consumedBytes;
+
+    Http2Output(Http2StreamChannel channel, Http2Connection connection) {
         this.channel = channel;
-        this.flush = flush;
+        this.connection = connection;
     }
 
     @Override
@@ -66,6 +66,7 @@ final class Http2Output implements StreamOutput {
 
     @Override
     public ChannelFuture data(ByteBuf data, boolean end) {
+        connection.sentData();
         return channel.write(new DefaultHttp2DataFrame(data, end));
     }
 
@@ -82,7 +83,28 @@ final class Http2Output implements StreamOutput {
 
     @Override
     public void flushLater() {
-        flush.schedule();
+        connection.flush.schedule();
+    }
+
+    /**
+     * Does nothing. The window applies back-pressure, whereas Netty would queue any number of
+     * frames for a channel that does not read.
+     */
+    @Override
+    public void readBody(boolean isWanted) {}
+
+    /** Also doubles the window whenever all of it has been used, while memory is plentiful. */
+    @Override
+    public void consumed(int bytes) {
+        Futures.ignored(channel.write(new DefaultHttp2WindowUpdateFrame(bytes)));
+        consumedBytes += bytes;
+        if (consumedBytes >= windowBytes
+                && windowBytes < MAX_WINDOW_BYTES
+                && connection.growWindow(channel, windowBytes)) {
+            consumedBytes = 0;
+            windowBytes *= 2;
+        }
+        flushLater();
     }
 
     @Override
@@ -93,11 +115,14 @@ final class Http2Output implements StreamOutput {
                         case UNWANTED -> Http2Error.NO_ERROR;
                         case MALFORMED -> Http2Error.PROTOCOL_ERROR;
                         case ABORTED -> Http2Error.INTERNAL_ERROR;
-                        case TOO_SLOW -> Http2Error.CANCEL;
+                        case CANCELLED -> Http2Error.CANCEL;
                     };
             Http2FrameStream stream = channel.stream();
             Futures.ignored(
                     channel.writeAndFlush(new DefaultHttp2ResetFrame(error).stream(stream)));
+            if (why == End.CANCELLED) {
+                connection.dropFrames(channel);
+            }
             Futures.ignored(channel.close());
         }
     }

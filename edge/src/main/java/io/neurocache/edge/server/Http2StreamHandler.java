@@ -6,33 +6,22 @@ import io.netty.handler.codec.http2.Http2DataFrame;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2ResetFrame;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.util.ReferenceCountUtil;
-import io.neurocache.edge.http.HttpVersion;
 import java.io.IOException;
 
 /** Receives the frames of one HTTP/2 stream. Confined to the event loop. */
 final class Http2StreamHandler extends ChannelInboundHandlerAdapter {
     private final StreamInput input;
+    private final Http2Output output;
 
-    Http2StreamHandler(
-            ServerContext serverContext,
-            Http2StreamChannel channel,
-            FlushConsolidator flush,
-            boolean secure) {
-        this.input =
-                new StreamInput(
-                        serverContext,
-                        new Http2Output(channel, flush),
-                        HttpVersion.HTTP_2,
-                        ProxyProtocol.clientAddress(channel.parent()),
-                        secure);
+    Http2StreamHandler(StreamInput.Connection connection, Http2Output output) {
+        this.output = output;
+        this.input = new StreamInput(connection, output);
     }
 
     @Override
-    public void channelActive(ChannelHandlerContext ctx) {
+    public void handlerAdded(ChannelHandlerContext ctx) {
         input.opened();
-        ctx.fireChannelActive();
     }
 
     @Override
@@ -48,6 +37,9 @@ final class Http2StreamHandler extends ChannelInboundHandlerAdapter {
             }
             case Http2DataFrame frame -> {
                 boolean last = frame.isEndStream();
+                if (frame.padding() > 0) {
+                    output.consumed(frame.padding());
+                }
                 input.data(frame.content());
                 if (last) {
                     input.ended();
@@ -65,7 +57,7 @@ final class Http2StreamHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof Http2ResetFrame) {
-            input.closed();
+            input.cancelled();
             Futures.ignored(ctx.close());
         }
         ReferenceCountUtil.release(event);

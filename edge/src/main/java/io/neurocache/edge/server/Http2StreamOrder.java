@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -33,11 +35,18 @@ final class Http2StreamOrder implements Http2FrameReader {
      */
     private static final int MAX_REMEMBERED = 1024;
 
+    /** An entry of the set of remembered streams. */
+    private static final int REMEMBERED_BYTES = 64;
+
     private final Http2FrameReader reader;
     private final Http2Connection connection;
     private final Consumer<StreamException> rejections;
     private final Set<Integer> unfinished = new LinkedHashSet<>();
     private int newestStream;
+
+    /** The bytes read since the last part of a request. They may be an incomplete header block. */
+    private long undeliveredBytes;
+
     private @Nullable Tracker tracker;
 
     /**
@@ -63,6 +72,7 @@ final class Http2StreamOrder implements Http2FrameReader {
             current = new Tracker(listener);
             tracker = current;
         }
+        int start = input.readerIndex();
         try {
             reader.readFrame(ctx, input, current);
         } catch (StreamException e) {
@@ -70,7 +80,16 @@ final class Http2StreamOrder implements Http2FrameReader {
                 rejections.accept(e);
             }
             throw e;
+        } finally {
+            undeliveredBytes += input.readerIndex() - start;
         }
+    }
+
+    /** Returns the memory that the reader may hold. Its buffer for a header block doubles. */
+    long heldBytes() {
+        long maxBlockBytes = configuration().headersConfiguration().maxHeaderListSizeGoAway();
+        return 2 * Math.min(undeliveredBytes, maxBlockBytes)
+                + (long) REMEMBERED_BYTES * unfinished.size();
     }
 
     @Override
@@ -84,6 +103,7 @@ final class Http2StreamOrder implements Http2FrameReader {
     }
 
     private void checkHeaders(int stream, boolean end) throws Http2Exception {
+        undeliveredBytes = 0;
         if (stream > newestStream) {
             newestStream = stream;
             if (!end) {
@@ -122,10 +142,23 @@ final class Http2StreamOrder implements Http2FrameReader {
             return listener.equals(other);
         }
 
+        /** A client may offer a table of 4 GiB for the fields of responses. Netty would fill it. */
+        @Override
+        public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+                throws Http2Exception {
+            Long tableBytes = settings.headerTableSize();
+            if (tableBytes != null) {
+                settings.headerTableSize(
+                        Math.min(tableBytes, Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE));
+            }
+            super.onSettingsRead(ctx, settings);
+        }
+
         @Override
         public int onDataRead(
                 ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
                 throws Http2Exception {
+            undeliveredBytes = 0;
             if (end) {
                 unfinished.remove(stream);
             }

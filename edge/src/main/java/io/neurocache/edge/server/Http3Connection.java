@@ -16,6 +16,10 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.server.MemoryBudget.Share;
+import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,10 +44,11 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                 @Override
                 void check(long nowNanos) {
                     checkIdle(nowNanos);
+                    buffers.measure(nowNanos);
                 }
             };
-    private final FrequencyLimit resets = FrequencyLimit.ofResets();
-    private final FrequencyLimit controlFrames = FrequencyLimit.ofControlFrames();
+    private final StreamInput.Connection streams;
+    private final QuicBuffers buffers;
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
     private int activeStreams;
@@ -52,6 +57,15 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private Http3Connection(ServerContext serverContext, QuicChannel channel) {
         this.serverContext = serverContext;
         this.channel = channel;
+        var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
+        Share share =
+                serverContext.memory.openQuic(
+                        address.getAddress(), () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
+        var waste = new FrequencyLimit(System.nanoTime(), this::endExcess);
+        this.streams =
+                new StreamInput.Connection(
+                        serverContext, HttpVersion.HTTP_3, address, true, share, waste);
+        this.buffers = new QuicBuffers(channel, share);
     }
 
     static void addTo(QuicChannel channel, ServerContext serverContext) {
@@ -83,26 +97,17 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private void opened(QuicStreamChannel stream) {
         activeStreams++;
         nextStreamId = Math.max(nextStreamId, stream.streamId() + STREAM_ID_STEP);
-        Http3StreamHandler handler =
-                new Http3StreamHandler(serverContext, stream, this::countControlFrame);
-        stream.closeFuture().addListener(_ -> closed(handler));
-        stream.pipeline().addLast(handler);
+        stream.closeFuture().addListener(_ -> activeStreams--);
+        stream.pipeline().addLast(new Http3StreamHandler(streams, stream, buffers));
     }
 
-    /** Counts a request as a reset if it ended without a complete response. */
-    private void closed(Http3StreamHandler handler) {
-        activeStreams--;
-        if (handler.isComplete()) {
-            resets.credit();
-        } else if (channel.isActive() && resets.addOne()) {
-            endExcess();
-        }
+    /** Charges what the QUIC library holds now. */
+    void measure() {
+        buffers.measure(System.nanoTime());
     }
 
     private void countControlFrame() {
-        if (controlFrames.addOne()) {
-            endExcess();
-        }
+        streams.waste().count(System.nanoTime());
     }
 
     private void endExcess() {
@@ -137,6 +142,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
+        streams.share().close();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.server.MemoryBudget.Share;
 
 /** Writes the frames of an HTTP/3 request stream. Confined to the event loop. */
 final class Http3Output implements StreamOutput {
@@ -20,11 +21,10 @@ final class Http3Output implements StreamOutput {
 
     private final QuicStreamChannel channel;
     private final FlushConsolidator flush;
-    private boolean ended;
 
-    Http3Output(QuicStreamChannel channel) {
+    Http3Output(QuicStreamChannel channel, Share share) {
         this.channel = channel;
-        this.flush = new FlushConsolidator(channel);
+        this.flush = new FlushConsolidator(channel, share);
     }
 
     @Override
@@ -51,14 +51,8 @@ final class Http3Output implements StreamOutput {
         }
     }
 
-    /** Returns whether a complete response was written. */
-    boolean isEnded() {
-        return ended;
-    }
-
     /** Sends FIN after the last frame has been written to the connection. */
-    private ChannelFuture ended(ChannelFuture written, boolean end) {
-        ended |= end;
+    private static ChannelFuture ended(ChannelFuture written, boolean end) {
         return end ? written.addListener(QuicStreamChannel.SHUTDOWN_OUTPUT) : written;
     }
 
@@ -88,17 +82,29 @@ final class Http3Output implements StreamOutput {
     }
 
     @Override
+    public void readBody(boolean isWanted) {
+        if (channel.config().isAutoRead() != isWanted) {
+            channel.config().setAutoRead(isWanted);
+        }
+    }
+
+    /** Does nothing: the QUIC library opens and grows the window as the stream is read. */
+    @Override
+    public void consumed(int bytes) {}
+
+    @Override
     public void reset(End why) {
         Http3ErrorCode error =
                 switch (why) {
                     case UNWANTED -> Http3ErrorCode.H3_NO_ERROR;
                     case MALFORMED -> Http3ErrorCode.H3_MESSAGE_ERROR;
                     case ABORTED -> Http3ErrorCode.H3_INTERNAL_ERROR;
-                    case TOO_SLOW -> Http3ErrorCode.H3_REQUEST_CANCELLED;
+                    case CANCELLED -> Http3ErrorCode.H3_REQUEST_CANCELLED;
                 };
         Futures.ignored(channel.shutdownInput(error.code()));
         if (why != End.UNWANTED) {
             Futures.ignored(channel.shutdownOutput(error.code()));
+            Futures.ignored(channel.close());
         }
     }
 }

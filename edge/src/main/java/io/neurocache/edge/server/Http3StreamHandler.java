@@ -1,18 +1,18 @@
 package io.neurocache.edge.server;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http3.Http3DataFrame;
 import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.http3.Http3UnknownFrame;
-import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
-import io.neurocache.edge.http.HttpVersion;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.Objects;
 
 /**
  * Receives the frames of one HTTP/3 request stream. Confined to the event loop.
@@ -22,39 +22,51 @@ import java.util.Objects;
  */
 final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
     private final StreamInput input;
-    private final Http3Output output;
     private final QuicStreamChannel channel;
-    private final Runnable idleFrames;
+    private final FrequencyLimit waste;
+    private final QuicBuffers buffers;
 
-    /**
-     * Creates the handler of a stream.
-     *
-     * @param idleFrames counts frames that do not advance the request
-     */
     Http3StreamHandler(
-            ServerContext serverContext, QuicStreamChannel channel, Runnable idleFrames) {
+            StreamInput.Connection connection, QuicStreamChannel channel, QuicBuffers buffers) {
         this.channel = channel;
-        this.output = new Http3Output(channel);
-        this.idleFrames = idleFrames;
-        QuicChannel connection = channel.parent();
-        this.input =
-                new StreamInput(
-                        serverContext,
-                        output,
-                        HttpVersion.HTTP_3,
-                        (InetSocketAddress)
-                                Objects.requireNonNull(connection.remoteSocketAddress()),
-                        true);
-    }
-
-    /** Returns whether the complete response was written. */
-    boolean isComplete() {
-        return output.isEnded();
+        this.waste = connection.waste();
+        this.buffers = buffers;
+        this.input = new StreamInput(connection, new Http3Output(channel, connection.share()));
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         input.opened();
+        var meter = new InputMeter();
+        ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(meter);
+        ctx.pipeline().addFirst(new RawBytes(meter));
+    }
+
+    /** Sees the bytes of the stream as they leave and enter the QUIC library. */
+    private final class RawBytes extends ChannelDuplexHandler {
+        private final InputMeter meter;
+
+        RawBytes(InputMeter meter) {
+            this.meter = meter;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            buffers.read(bytes(message));
+            ctx.fireChannelRead(message);
+            meter.settle();
+            input.share.measured(meter.bytes());
+        }
+
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            buffers.written(bytes(message));
+            Futures.ignored(ctx.write(message, promise));
+        }
+
+        private static int bytes(Object message) {
+            return message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+        }
     }
 
     @Override
@@ -65,7 +77,7 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
     @Override
     protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
         if (!frame.content().isReadable()) {
-            idleFrames.run();
+            waste.count(System.nanoTime());
         }
         input.data(frame.content());
     }
@@ -73,7 +85,7 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
     @Override
     protected void channelRead(ChannelHandlerContext ctx, Http3UnknownFrame frame) {
         frame.release();
-        idleFrames.run();
+        waste.count(System.nanoTime());
     }
 
     @Override
@@ -95,13 +107,16 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        input.closed();
+        if (!input.isInputEnded()) {
+            buffers.streamAbandoned();
+        }
+        input.cancelled();
         ctx.fireChannelInactive();
     }
 
     @Override
     protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
-        input.closed();
+        input.cancelled();
         Futures.ignored(ctx.close());
     }
 
@@ -115,7 +130,7 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
         if (cause instanceof QuicException || cause instanceof Http3Exception) {
             super.exceptionCaught(ctx, cause);
         } else if (cause instanceof IOException) {
-            input.closed();
+            input.cancelled();
             Futures.ignored(ctx.close());
         } else {
             input.failed(cause);

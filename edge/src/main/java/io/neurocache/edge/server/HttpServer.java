@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.quic.Quic;
@@ -32,8 +33,10 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int BACKLOG = 4096;
     private static final int BIND_ATTEMPTS = 8;
+
+    /** Lets a response of 64 KiB out in one flush. */
     private static final WriteBufferWaterMark WATER_MARK =
-            new WriteBufferWaterMark(64 << 10, 256 << 10);
+            new WriteBufferWaterMark(32 << 10, 66 << 10);
 
     private final ServerOptions options;
     private final IoThreads threads;
@@ -49,11 +52,12 @@ public final class HttpServer implements AutoCloseable {
             ServerOptions options,
             IoThreads threads,
             ExchangeHandler handler,
-            ServerCounters counters)
+            ServerCounters counters,
+            MemoryBudget memory)
             throws IOException {
         this.options = options;
         this.threads = threads;
-        this.serverContext = new ServerContext(options, threads, handler, counters);
+        this.serverContext = new ServerContext(options, threads, handler, counters, memory);
         try {
             if (options.certificates() != null) {
                 serverContext.replaceTls(TlsContexts.of(options.certificates(), options.http3()));
@@ -79,18 +83,20 @@ public final class HttpServer implements AutoCloseable {
      */
     public static HttpServer start(
             ServerOptions options, IoThreads threads, ExchangeHandler handler) throws IOException {
-        return new HttpServer(options, threads, handler, new ServerCounters());
+        var counters = new ServerCounters();
+        var memory = new MemoryBudget(options.limits(), threads, counters);
+        return new HttpServer(options, threads, handler, counters, memory);
     }
 
     /**
-     * Starts a server on another port that shares the event loops and counters of this one. It is
-     * drained and closed on its own, before the event loops.
+     * Starts a server on another port that shares the event loops, counters and memory budget of
+     * this one. It is drained and closed on its own, before the event loops.
      *
      * @throws IOException when the port cannot be bound or a certificate cannot be used
      */
     public HttpServer startAnother(ServerOptions other, ExchangeHandler handler)
             throws IOException {
-        return new HttpServer(other, threads, handler, counters());
+        return new HttpServer(other, threads, handler, counters(), memory());
     }
 
     private static ChannelGroup group() {
@@ -133,8 +139,12 @@ public final class HttpServer implements AutoCloseable {
 
     private Channel bindTcp() throws IOException {
         ProtocolPipelines protocolPipelines = new ProtocolPipelines(serverContext);
+        ServerBootstrap bootstrap = new ServerBootstrap();
+        if (threads.epoll()) {
+            bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, TcpGuard.UNSENT_BYTES);
+        }
         ChannelFuture bound =
-                new ServerBootstrap()
+                bootstrap
                         .group(threads.group())
                         .channel(threads.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -157,12 +167,13 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void accept(Channel channel, ProtocolPipelines protocolPipelines) {
-        if (!serverContext.admits(channel, tcpConnections)) {
+        if (!serverContext.admits(channel, tcpConnections)
+                || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             Futures.ignored(channel.close());
             return;
         }
         ChannelPipeline pipeline = channel.pipeline();
-        pipeline.addLast(new TcpGuard(serverContext, channel));
+        pipeline.addLast(new TcpGuard(serverContext, channel, remote.getAddress()));
         if (!options.proxies().isEmpty() && !ProxyProtocol.addTo(pipeline, options.proxies())) {
             serverContext.counters.countRejection(RejectReason.NOT_A_PROXY);
             Futures.ignored(channel.close());
@@ -174,6 +185,11 @@ public final class HttpServer implements AutoCloseable {
     /** Returns the bound address. TCP and UDP use the same port. */
     public InetSocketAddress address() {
         return (InetSocketAddress) tcp.localAddress();
+    }
+
+    /** Returns the memory budget of this server and those that it has started. */
+    public MemoryBudget memory() {
+        return serverContext.memory;
     }
 
     /** Returns the server's counters. */

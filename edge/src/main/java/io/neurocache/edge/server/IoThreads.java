@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -29,12 +30,23 @@ public final class IoThreads implements AutoCloseable {
     private static final long QUIET_MILLIS = 0;
     private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
+    /**
+     * Netty frees a closed connection in a task. This limits how much can be read before tasks run.
+     */
+    private static final int MAX_EVENTS_PER_ITERATION = 32;
+
     private final boolean epoll;
+    private final int count;
     private final EventLoopGroup group;
 
     private IoThreads(boolean epoll, int count) {
         this.epoll = epoll;
-        IoHandlerFactory factory = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        this.count = count;
+        IoHandlerFactory factory =
+                epoll
+                        ? EpollIoHandler.newFactory(
+                                MAX_EVENTS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE)
+                        : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(count, threadFactory(), factory);
     }
 
@@ -69,6 +81,11 @@ public final class IoThreads implements AutoCloseable {
     /** Returns the event loops. */
     public EventLoopGroup group() {
         return group;
+    }
+
+    /** Returns the number of event loops. */
+    public int count() {
+        return count;
     }
 
     /** Returns whether the event loops use epoll. */

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslContext;
@@ -12,12 +11,12 @@ import io.netty.handler.ssl.SslHandler;
 
 /** Adds the handlers of a protocol to a pipeline. Thread-safe. */
 final class ProtocolPipelines {
-    /**
-     * Lets a response of 64 KiB out in one flush. Without TLS more may wait, because the bytes are
-     * not copied.
-     */
-    private static final WriteBufferWaterMark TLS_WATER_MARK =
-            new WriteBufferWaterMark(32 << 10, 66 << 10);
+
+    /** The state of the TLS library for a connection. */
+    private static final int TLS_BYTES = 16 << 10;
+
+    /** The messages of an incomplete handshake, and the buffers that they arrive in. */
+    private static final int HANDSHAKE_BYTES = 64 << 10;
 
     private final ServerContext serverContext;
 
@@ -27,6 +26,7 @@ final class ProtocolPipelines {
 
     void addHttp1(ChannelPipeline pipeline, boolean secure) {
         Http1Connection connection = new Http1Connection(serverContext, pipeline.channel(), secure);
+        TcpGuard.of(pipeline).measureProtocol(connection.decoder()::heldBytes);
         pipeline.addLast(connection.decoder(), connection);
     }
 
@@ -40,19 +40,30 @@ final class ProtocolPipelines {
         if (contexts == null) {
             return false;
         }
+        TcpGuard guard = TcpGuard.of(pipeline);
+        guard.share.charge(TLS_BYTES);
+        guard.measureProtocol(() -> HANDSHAKE_BYTES);
         ChannelHandler tls =
                 contexts.sites() == null
-                        ? newTls(contexts.own(), pipeline.channel().alloc(), serverContext.timeouts)
-                        : new ServerNameHandler(serverContext, contexts);
-        pipeline.channel().config().setWriteBufferWaterMark(TLS_WATER_MARK);
+                        ? newTls(
+                                contexts.own(),
+                                pipeline.channel().alloc(),
+                                serverContext.timeouts,
+                                guard)
+                        : new ServerNameHandler(serverContext, contexts, guard);
+
         pipeline.addLast(tls, new Negotiated());
         return true;
     }
 
     static SslHandler newTls(
-            SslContext context, ByteBufAllocator allocator, ServerTimeouts timeouts) {
+            SslContext context,
+            ByteBufAllocator allocator,
+            ServerTimeouts timeouts,
+            TcpGuard guard) {
         SslHandler tls = context.newHandler(allocator);
         tls.setHandshakeTimeoutMillis(timeouts.header().toMillis());
+        tls.setCumulator(guard.tlsInput);
         return tls;
     }
 

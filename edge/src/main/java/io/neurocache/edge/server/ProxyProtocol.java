@@ -8,6 +8,7 @@ import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol.AddressFamily;
 import io.netty.util.AttributeKey;
+import io.neurocache.base.Budget;
 import io.neurocache.edge.config.AddressRange;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,6 +58,7 @@ final class ProxyProtocol extends SimpleChannelInboundHandler<HAProxyMessage> {
         if (family == AddressFamily.AF_IPv4 || family == AddressFamily.AF_IPv6) {
             InetAddress address = InetAddress.ofLiteral(header.sourceAddress());
             ctx.channel().attr(CLIENT).set(new InetSocketAddress(address, header.sourcePort()));
+            TcpGuard.of(ctx.pipeline()).share.moveTo(Budget.clientOf(address));
         }
         ctx.pipeline().remove(this);
     }

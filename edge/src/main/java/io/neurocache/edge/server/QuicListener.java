@@ -7,8 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.quic.EpollQuicUtils;
 import io.netty.handler.codec.quic.Quic;
@@ -41,8 +41,6 @@ final class QuicListener {
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
     private static final int CONTROL_STREAM_WINDOW_BYTES = 16 << 10;
     private static final int CONTROL_STREAMS = 8;
-    private static final WriteBufferWaterMark WATER_MARK =
-            new WriteBufferWaterMark(64 << 10, 256 << 10);
 
     private final ServerContext serverContext;
     private final IoThreads threads;
@@ -57,14 +55,18 @@ final class QuicListener {
     Channel bind(InetSocketAddress address) throws IOException {
         ChannelFuture bound =
                 new Bootstrap()
-                        .group(threads.group())
+                        .group(serverContext.memory.quicLoop())
                         .channel(threads.datagramChannel())
                         .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                         .handler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline().addLast(codec().build(), new Failures());
+                                        channel.pipeline()
+                                                .addLast(
+                                                        new Traffic(),
+                                                        codec().build(),
+                                                        new Failures());
                                     }
                                 })
                         .bind(address)
@@ -92,7 +94,6 @@ final class QuicListener {
                         .tokenHandler(
                                 new QuicTokens(
                                         System::nanoTime, new SecureRandom(), Quic.MAX_CONN_ID_LEN))
-                        .streamOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                         .handler(
                                 new ChannelInitializer<QuicChannel>() {
                                     @Override
@@ -119,6 +120,30 @@ final class QuicListener {
             return;
         }
         Http3Connection.addTo(channel, serverContext);
+    }
+
+    /**
+     * Has all connections measured whenever so much has been received that the library may hold a
+     * noticeable part of the budget more.
+     */
+    private final class Traffic extends ChannelInboundHandlerAdapter {
+        private final long stepBytes = serverContext.memory.quicCapacityBytes() / 16;
+        private long receivedBytes;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object datagram) {
+            receivedBytes += ((DatagramPacket) datagram).content().readableBytes();
+            if (receivedBytes > stepBytes) {
+                receivedBytes = 0;
+                for (Channel channel : connections) {
+                    Http3Connection connection = channel.pipeline().get(Http3Connection.class);
+                    if (connection != null) {
+                        connection.measure();
+                    }
+                }
+            }
+            ctx.fireChannelRead(datagram);
+        }
     }
 
     /** Logs errors of a single datagram, which do not affect other connections. */

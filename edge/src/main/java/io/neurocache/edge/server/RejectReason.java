@@ -1,9 +1,11 @@
 package io.neurocache.edge.server;
 
-/** Why the server rejected a request or a connection without calling the handler. */
+/** Why the server rejected or ended a request or a connection. */
 public enum RejectReason {
-    /** The connection limit is reached. */
+    /** The connection limit was reached, and the address had most connections. */
     CONNECTION_LIMIT,
+    /** The memory budget was used up, and the address held most of it. */
+    MEMORY,
     /** The request violates the syntax or framing of its HTTP version. */
     MALFORMED,
     /** The request target is too long. */
@@ -23,7 +25,7 @@ public enum RejectReason {
 
     static RejectReason of(int status) {
         return switch (status) {
-            case 408 -> TOO_SLOW;
+            case 408, 504 -> TOO_SLOW;
             case 413 -> BODY_TOO_LARGE;
             case 414 -> URI_TOO_LONG;
             case 431 -> HEADER_TOO_LARGE;

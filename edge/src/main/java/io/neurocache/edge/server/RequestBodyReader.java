@@ -1,18 +1,19 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.edge.exchange.Exchange.BodyReceiver;
 import io.neurocache.edge.http.Fields;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the body of one request from the connection to its receiver. Confined to the event loop.
  *
- * <p>The connection checks {@link #wanted} before it reads more. Data of one read beyond that is
- * queued here, so a single read bounds the queue.
+ * <p>The connection checks {@link #wanted} before it reads more. What arrives beyond that, by one
+ * read or within a flow-control window, is queued here and charged to the client.
  *
  * <pre>
  * WAITING   -- receive --> RECEIVING    the handler takes the body
@@ -26,6 +27,21 @@ final class RequestBodyReader {
     /** How much of an unwanted body is read and discarded before the connection is closed. */
     static final int MAX_DROPPED_BYTES = 256 << 10;
 
+    /** Smaller parts are copied, so that they do not keep the buffer of a whole read in memory. */
+    private static final int MIN_SLICE_BYTES = 8 << 10;
+
+    /** Where a body comes from. */
+    interface Source {
+        /** Charges memory; see {@link io.neurocache.edge.exchange.Exchange#hold}. */
+        boolean hold(long bytes);
+
+        /** Releases memory that was charged. */
+        void release(long bytes);
+
+        /** Called when bytes of the body have been passed on or discarded. */
+        void consumed(int bytes);
+    }
+
     private enum State {
         WAITING,
         RECEIVING,
@@ -34,9 +50,10 @@ final class RequestBodyReader {
     }
 
     /** Shared by all requests without a body; always empty. */
-    private static final Queue<ByteBuf> EMPTY_QUEUE = new ArrayDeque<>(0);
+    private static final Deque<ByteBuf> EMPTY_QUEUE = new ArrayDeque<>(0);
 
-    private final Queue<ByteBuf> pending;
+    private final Source source;
+    private final Deque<ByteBuf> pending;
     private final @Nullable UploadRate rate;
     private final ServerCounters counters;
     private State state = State.WAITING;
@@ -52,14 +69,16 @@ final class RequestBodyReader {
     /**
      * Creates the reader of a body that is still to arrive, at no less than a minimum rate, if any.
      */
-    RequestBodyReader(@Nullable UploadRate rate, ServerCounters counters) {
+    RequestBodyReader(Source source, @Nullable UploadRate rate, ServerCounters counters) {
+        this.source = source;
         this.pending = new ArrayDeque<>(1);
         this.rate = rate;
         this.counters = counters;
     }
 
     /** Creates the reader of an absent body, at its end from the start. */
-    private RequestBodyReader(ServerCounters counters) {
+    private RequestBodyReader(Source source, ServerCounters counters) {
+        this.source = source;
         this.pending = EMPTY_QUEUE;
         this.rate = null;
         this.counters = counters;
@@ -68,13 +87,13 @@ final class RequestBodyReader {
     }
 
     /** Returns the reader of a request without a body. */
-    static RequestBodyReader absent(ServerCounters counters) {
-        return new RequestBodyReader(counters);
+    static RequestBodyReader absent(Source source, ServerCounters counters) {
+        return new RequestBodyReader(source, counters);
     }
 
     /** Returns a reader for the bytes that a client sends on a WebSocket, at any rate. */
-    static RequestBodyReader ofWebSocket(ServerCounters counters) {
-        return new RequestBodyReader(null, counters);
+    static RequestBodyReader ofWebSocket(Source source, ServerCounters counters) {
+        return new RequestBodyReader(source, null, counters);
     }
 
     /** Returns whether the connection should read more of the body. */
@@ -160,12 +179,50 @@ final class RequestBodyReader {
             data.release();
             return;
         }
-        pending.add(data);
-        deliver();
+        boolean passesThrough = wanted() && !delivering && pending.isEmpty();
+        if (enqueue(data, passesThrough)) {
+            deliver();
+        } else {
+            fail("the server is short of memory");
+        }
+    }
+
+    /** Queues data or a copy of it. Returns false if the client may not hold more. */
+    private boolean enqueue(ByteBuf data, boolean passesThrough) {
+        int bytes = data.readableBytes();
+        if (passesThrough && bytes >= MIN_SLICE_BYTES) {
+            ByteBuf slice = data.slice();
+            pending.add(slice);
+            return source.hold(slice.capacity());
+        }
+        try {
+            ByteBuf last = pending.peekLast();
+            if (last == null || last.writableBytes() < bytes) {
+                int capacity = passesThrough ? bytes : Math.max(bytes, MIN_SLICE_BYTES);
+                if (!source.hold(capacity)) {
+                    return false;
+                }
+                last = ByteBufAllocator.DEFAULT.ioBuffer(capacity, capacity);
+                pending.add(last);
+            }
+            last.writeBytes(data);
+            return true;
+        } finally {
+            data.release();
+        }
+    }
+
+    private ByteBuf dequeue() {
+        ByteBuf data = pending.remove();
+        source.release(data.capacity());
+        source.consumed(data.readableBytes());
+        return data;
     }
 
     void end(Fields fields) {
-        if (!inputEnded) {
+        if (fields.count() > 0 && !source.hold(MemoryBudget.bytesOf(fields))) {
+            fail("the server is short of memory");
+        } else if (!inputEnded) {
             inputEnded = true;
             trailers = fields;
             deliver();
@@ -200,10 +257,10 @@ final class RequestBodyReader {
 
     private void deliverPending() {
         while (!paused && state == State.RECEIVING && !pending.isEmpty()) {
-            receiver().data(pending.remove());
+            receiver().data(dequeue());
         }
         while (state == State.DROPPING && !pending.isEmpty()) {
-            ByteBuf dropped = pending.remove();
+            ByteBuf dropped = dequeue();
             droppedBytes += dropped.readableBytes();
             dropped.release();
         }

@@ -27,6 +27,7 @@ final class ServerContext {
     final ServerTimeouts timeouts;
     final ExchangeHandler handler;
     final ServerCounters counters;
+    final MemoryBudget memory;
     private final IdentityHashMap<EventExecutor, DeadlineSweeper> sweepers =
             new IdentityHashMap<>();
     private final List<Future<?>> ticks = new ArrayList<>();
@@ -38,8 +39,10 @@ final class ServerContext {
             ServerOptions options,
             IoThreads threads,
             ExchangeHandler handler,
-            ServerCounters counters) {
+            ServerCounters counters,
+            MemoryBudget memory) {
         this.counters = counters;
+        this.memory = memory;
         this.options = options;
         this.limits = options.limits();
         this.timeouts = options.timeouts();
@@ -87,17 +90,13 @@ final class ServerContext {
     }
 
     /**
-     * Adds a new connection to its group. Returns false, and counts a rejection, if the limit is
-     * reached or the server is draining. The connection is added before that check, so that a drain
-     * that starts concurrently either finds it in the group or is noticed here.
+     * Adds a new connection to its group. Returns false if the server is draining. The connection
+     * is added before that check, so that a drain that starts concurrently either finds it in the
+     * group or is noticed here.
      */
     boolean admits(Channel channel, ChannelGroup connections) {
         connections.add(channel);
-        if (draining || connections.size() > limits.connections()) {
-            counters.countRejection(RejectReason.CONNECTION_LIMIT);
-            return false;
-        }
-        return true;
+        return !draining;
     }
 
     /** Returns the other end of a connection as the visitor of a request. */

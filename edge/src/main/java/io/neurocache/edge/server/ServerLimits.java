@@ -9,11 +9,11 @@ import io.neurocache.edge.http.RequestCheck;
  * @param headerBytes maximum size of a request's fields (HTTP/1.1: including the request line); 431
  * @param uriBytes maximum length of a request target; 414
  * @param bodyBytes maximum size of a request body; 413
- * @param connections maximum number of open TCP connections, and separately of QUIC connections;
- *     further ones are closed at once
+ * @param connections maximum number of open TCP connections on all listeners together
  * @param streams maximum number of concurrent requests on one HTTP/2 or HTTP/3 connection
  * @param uploadBytesPerSecond minimum rate of a request body that is being received, averaged over
  *     {@link ServerTimeouts#uploadGrace}
+ * @param memoryBytes the size of the {@link MemoryBudget} of all listeners together
  */
 public record ServerLimits(
         int headerBytes,
@@ -21,7 +21,8 @@ public record ServerLimits(
         long bodyBytes,
         int connections,
         int streams,
-        int uploadBytesPerSecond) {
+        int uploadBytesPerSecond,
+        long memoryBytes) {
     /** Checks the ranges. */
     public ServerLimits {
         Check.argument(headerBytes >= 1024, "headerBytes must be at least 1024");
@@ -30,6 +31,7 @@ public record ServerLimits(
         Check.argument(connections >= 1, "connections must be at least 1");
         Check.argument(streams >= 1, "streams must be at least 1");
         Check.argument(uploadBytesPerSecond >= 0, "uploadBytesPerSecond must not be negative");
+        Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB");
     }
 
     /** Returns the limits for parsing a request head. */
@@ -37,31 +39,52 @@ public record ServerLimits(
         return new RequestCheck.Limits(uriBytes, headerBytes);
     }
 
-    /** Returns limits for a server on the public internet. */
+    /** Returns limits for a server on the public internet, as this JVM can afford them. */
     public static ServerLimits defaults() {
-        return new ServerLimits(32 << 10, 8 << 10, Long.MAX_VALUE, 20_000, 100, 500);
+        long memory = MemoryBudget.forHeap(Runtime.getRuntime().maxMemory());
+        int connections = MemoryBudget.connectionsFor(memory);
+        return new ServerLimits(32 << 10, 8 << 10, Long.MAX_VALUE, connections, 100, 500, memory);
     }
 
     /** Returns a copy with another limit on request bodies. */
     public ServerLimits withBodyBytes(long bytes) {
         return new ServerLimits(
-                headerBytes, uriBytes, bytes, connections, streams, uploadBytesPerSecond);
+                headerBytes,
+                uriBytes,
+                bytes,
+                connections,
+                streams,
+                uploadBytesPerSecond,
+                memoryBytes);
     }
 
     /** Returns a copy with another limit on connections. */
     public ServerLimits withConnections(int count) {
         return new ServerLimits(
-                headerBytes, uriBytes, bodyBytes, count, streams, uploadBytesPerSecond);
+                headerBytes,
+                uriBytes,
+                bodyBytes,
+                count,
+                streams,
+                uploadBytesPerSecond,
+                memoryBytes);
     }
 
     /** Returns a copy with another limit on concurrent streams. */
     public ServerLimits withStreams(int count) {
         return new ServerLimits(
-                headerBytes, uriBytes, bodyBytes, connections, count, uploadBytesPerSecond);
+                headerBytes,
+                uriBytes,
+                bodyBytes,
+                connections,
+                count,
+                uploadBytesPerSecond,
+                memoryBytes);
     }
 
     /** Returns a copy with another minimum upload rate; 0 disables it. */
     public ServerLimits withUploadBytesPerSecond(int rate) {
-        return new ServerLimits(headerBytes, uriBytes, bodyBytes, connections, streams, rate);
+        return new ServerLimits(
+                headerBytes, uriBytes, bodyBytes, connections, streams, rate, memoryBytes);
     }
 }

@@ -47,6 +47,7 @@ final class ServerNameHandler extends SniHandler {
 
     private final ServerContext serverContext;
     private final TlsContexts contexts;
+    private final TcpGuard guard;
     private boolean isChallenge;
 
     /**
@@ -54,10 +55,11 @@ final class ServerNameHandler extends SniHandler {
      *
      * @param contexts those in use when the connection was accepted
      */
-    ServerNameHandler(ServerContext serverContext, TlsContexts contexts) {
+    ServerNameHandler(ServerContext serverContext, TlsContexts contexts, TcpGuard guard) {
         super(contexts::tcp, MAX_CLIENT_HELLO_BYTES, serverContext.timeouts.header().toMillis());
         this.serverContext = serverContext;
         this.contexts = contexts;
+        this.guard = guard;
     }
 
     /** Returns the host for which the client has shown a certificate; empty if it has not. */
@@ -120,6 +122,6 @@ final class ServerNameHandler extends SniHandler {
 
     @Override
     protected SslHandler newSslHandler(SslContext context, ByteBufAllocator allocator) {
-        return ProtocolPipelines.newTls(context, allocator, serverContext.timeouts);
+        return ProtocolPipelines.newTls(context, allocator, serverContext.timeouts, guard);
     }
 }

@@ -10,12 +10,16 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.server.MemoryBudget.Share;
 import java.net.InetSocketAddress;
 
 /** An exchange on a stream of an HTTP/2 or HTTP/3 connection. Confined to the event loop. */
 final class StreamExchange extends BaseExchange {
     /** Longer buffers are split, so that progress is visible even if the client reads slowly. */
     private static final int MAX_WRITE_BYTES = 64 << 10;
+
+    /** The objects of a queued frame. */
+    private static final int FRAME_BYTES = 256;
 
     private static final Fields EMPTY_BODY = Fields.of("content-length", "0");
 
@@ -29,24 +33,26 @@ final class StreamExchange extends BaseExchange {
     private long progressNanos = System.nanoTime();
 
     StreamExchange(
-            ServerContext serverContext,
+            StreamInput.Connection connection,
             StreamOutput output,
-            HttpVersion protocol,
+            Share share,
             RequestHead request,
-            long bodyLength,
-            InetSocketAddress remoteAddress,
-            boolean secure) {
+            long bodyLength) {
         super(
-                serverContext,
+                connection.serverContext(),
                 output.channel().eventLoop(),
+                share,
                 ServerContext.connected(
-                        output.channel().parent(), remoteAddress, request, protocol),
+                        output.channel().parent(),
+                        connection.remoteAddress(),
+                        request,
+                        connection.protocol()),
                 request,
                 bodyLength);
         this.output = output;
         this.channel = output.channel();
-        this.remoteAddress = remoteAddress;
-        this.secure = secure;
+        this.remoteAddress = connection.remoteAddress();
+        this.secure = connection.isSecure();
         this.continuePending = bodyLength != 0 && request.fields().contains("expect");
         demandChanged();
     }
@@ -74,7 +80,12 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     public boolean isWritable() {
-        return !ended() && channel.isWritable();
+        return !ended() && share.isOpen() && channel.isWritable();
+    }
+
+    @Override
+    public void consumed(int bytes) {
+        output.consumed(bytes);
     }
 
     /** Returns whether bytes are pending and the client has read nothing for too long. */
@@ -93,10 +104,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void demandChanged() {
-        boolean wanted = body.wanted() || body.inputEnded();
-        if (channel.config().isAutoRead() != wanted) {
-            channel.config().setAutoRead(wanted);
-        }
+        output.readBody(body.wanted() || body.inputEnded());
     }
 
     @Override
@@ -140,21 +148,27 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
         }
         pendingBytes += bytes;
+        int memory = FRAME_BYTES + (MemoryBudget.isMapped(data) ? 0 : bytes);
+        // A stream that loses is reset soon. Until then it must not have gaps.
+        share.charge(memory);
         ChannelFuture future = output.data(data, last);
-        Futures.ignored(future.addListener(new WriteCompletion(bytes)));
+        Futures.ignored(future.addListener(new WriteCompletion(bytes, memory)));
     }
 
     /** Subtracts a written buffer from the pending bytes. */
     private final class WriteCompletion implements ChannelFutureListener {
         private final int bytes;
+        private final int memory;
 
-        WriteCompletion(int bytes) {
+        WriteCompletion(int bytes, int memory) {
             this.bytes = bytes;
+            this.memory = memory;
         }
 
         @Override
         public void operationComplete(ChannelFuture future) {
             pendingBytes -= bytes;
+            share.release(memory);
             progressNanos = System.nanoTime();
             if (!future.isSuccess() && !ended()) {
                 // The client has closed this stream: nothing more will arrive.

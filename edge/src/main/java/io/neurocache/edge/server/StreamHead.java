@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamHead {
     /** The result of reading a header section. */
     sealed interface Result {
+        /** Returns what could be read of the head. */
+        RequestHead head();
+
         /** A request; {@code length} is its Content-Length, or -1. */
         record Valid(RequestHead head, long length) implements Result {}
 

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.server.MemoryBudget.Share;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -20,11 +21,30 @@ import org.slf4j.LoggerFactory;
 final class StreamInput {
     private static final Logger LOG = LoggerFactory.getLogger(StreamInput.class);
 
+    /** No client expects a response sooner. */
+    private static final long MIN_WAIT_NANOS = 50_000_000;
+
+    /** The objects of a stream's channel and its handlers. */
+    private static final int STREAM_BYTES = 2 << 10;
+
+    /**
+     * What the streams of a connection have in common.
+     *
+     * @param share of the connection itself
+     * @param waste limits requests that are cancelled at once, and frames without a request
+     */
+    record Connection(
+            ServerContext serverContext,
+            HttpVersion protocol,
+            InetSocketAddress remoteAddress,
+            boolean isSecure,
+            Share share,
+            FrequencyLimit waste) {}
+
+    final Share share;
+    private final Connection connection;
     private final ServerContext serverContext;
     private final StreamOutput output;
-    private final HttpVersion protocol;
-    private final InetSocketAddress remoteAddress;
-    private final boolean secure;
     private final long startNanos = System.nanoTime();
     private final DeadlineCheck deadlineCheck =
             new DeadlineCheck() {
@@ -43,21 +63,16 @@ final class StreamInput {
     private boolean inputEnded;
     private boolean done;
 
-    StreamInput(
-            ServerContext serverContext,
-            StreamOutput output,
-            HttpVersion protocol,
-            InetSocketAddress remoteAddress,
-            boolean secure) {
-        this.serverContext = serverContext;
+    StreamInput(Connection connection, StreamOutput output) {
+        this.connection = connection;
+        this.serverContext = connection.serverContext();
         this.output = output;
-        this.protocol = protocol;
-        this.remoteAddress = remoteAddress;
-        this.secure = secure;
+        this.share = connection.share().openStream(this::evict);
     }
 
     void opened() {
         serverContext.sweeper(output.channel().eventLoop()).add(deadlineCheck);
+        share.charge(STREAM_BYTES);
     }
 
     /** Handles a header section: the head, then at most one trailer section. */
@@ -70,7 +85,19 @@ final class StreamInput {
             return;
         }
         headSeen = true;
-        switch (StreamHead.read(section, protocol, secure, serverContext.limits)) {
+        StreamHead.Result result =
+                StreamHead.read(
+                        section,
+                        connection.protocol(),
+                        connection.isSecure(),
+                        serverContext.limits);
+        share.charge(MemoryBudget.bytesOf(result.head()));
+        // A few bytes can become a large head, so one read can make many shares lose.
+        share.evictLosers();
+        if (done || output.isClosed()) {
+            return;
+        }
+        switch (result) {
             case StreamHead.Result.Valid valid -> waiting = valid;
             case StreamHead.Result.Rejected rejected -> {
                 received = rejected.head();
@@ -117,17 +144,15 @@ final class StreamInput {
             malformed();
             return;
         }
-        serverContext.counters.request(protocol);
+        serverContext.counters.request(connection.protocol());
         StreamExchange started =
                 new StreamExchange(
-                        serverContext,
-                        output,
-                        protocol,
-                        valid.head(),
-                        bodyless ? 0 : valid.length(),
-                        remoteAddress,
-                        secure);
+                        connection, output, share, valid.head(), bodyless ? 0 : valid.length());
         exchange = started;
+        if (!started.visitor().address().equals(connection.remoteAddress().getAddress())) {
+            // The connections of a proxy or peer serve many visitors, and do not add up.
+            connection.share().moveTo(output.channel().parent());
+        }
         serverContext.handler.handle(started);
     }
 
@@ -185,9 +210,41 @@ final class StreamInput {
         done = true;
         waiting = null;
         serverContext.sweeper(output.channel().eventLoop()).remove(deadlineCheck);
+        share.close();
         if (exchange != null) {
             exchange.transportClosed("the client disconnected");
+            if (exchange.isComplete()) {
+                connection.waste().credit();
+            }
+            exchange = null;
         }
+    }
+
+    /**
+     * The stream was closed, possibly by the client. That wastes work if it did not even wait for a
+     * response, as in a rapid reset attack (CVE-2023-44487). A map that cancels its tiles did wait.
+     */
+    void cancelled() {
+        boolean isWasted =
+                share.isOpen()
+                        && !(exchange != null && exchange.isComplete())
+                        && System.nanoTime() - startNanos < MIN_WAIT_NANOS;
+        closed();
+        if (isWasted) {
+            connection.waste().count(System.nanoTime());
+        }
+    }
+
+    /** Returns whether the client has ended its side of the stream. */
+    boolean isInputEnded() {
+        return inputEnded;
+    }
+
+    private void evict() {
+        if (!output.isClosed()) {
+            end(StreamOutput.End.CANCELLED, 503, "the server is short of memory");
+        }
+        closed();
     }
 
     /** The codec rejects the request and resets the stream itself. */
@@ -225,7 +282,12 @@ final class StreamInput {
             exchange.rejected(status, reason);
         } else {
             serverContext.recordRejection(
-                    received, protocol, remoteAddress, status, System.nanoTime() - startNanos);
+                    received,
+                    connection.protocol(),
+                    connection.remoteAddress(),
+                    status,
+                    System.nanoTime() - startNanos);
+            received = RejectedRequest.UNKNOWN;
         }
     }
 
@@ -288,13 +350,24 @@ final class StreamInput {
         } else if (current == null) {
             if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
                 serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-                end(StreamOutput.End.TOO_SLOW, 408, "the request head took too long");
+                end(StreamOutput.End.CANCELLED, 408, "the request head took too long");
             }
         } else if (current.stalled(nowNanos)) {
             serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-            end(StreamOutput.End.TOO_SLOW, 408, "the client stopped reading");
+            end(StreamOutput.End.CANCELLED, 408, "the client stopped reading");
         } else if (current.body.tooSlow(nowNanos)) {
             rejectBody(408, "the request body is too slow");
+        } else if (current.isSilent(nowNanos)) {
+            timeOut(current);
+        }
+    }
+
+    private void timeOut(StreamExchange current) {
+        if (current.headSent()) {
+            serverContext.counters.countRejection(RejectReason.TOO_SLOW);
+            end(StreamOutput.End.CANCELLED, 504, "the request took too long");
+        } else {
+            reject(504, "the request took too long");
         }
     }
 }

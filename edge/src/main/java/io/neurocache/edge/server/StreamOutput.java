@@ -17,8 +17,8 @@ interface StreamOutput {
         MALFORMED,
         /** The response was aborted. */
         ABORTED,
-        /** The client is too slow. */
-        TOO_SLOW
+        /** The client is too slow, or holds too much. */
+        CANCELLED
     }
 
     /** Returns the channel of the stream. */
@@ -43,6 +43,12 @@ interface StreamOutput {
 
     /** Flushes pending writes at the end of this event loop iteration. */
     void flushLater();
+
+    /** Stops or resumes reading the request body, if the protocol needs that for back-pressure. */
+    void readBody(boolean isWanted);
+
+    /** Lets the client send as many more bytes of the body as have been passed on. */
+    void consumed(int bytes);
 
     /** Resets the stream in both directions. */
     void reset(End why);

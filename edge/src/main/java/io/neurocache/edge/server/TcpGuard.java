@@ -1,31 +1,66 @@
 package io.neurocache.edge.server;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
+import io.neurocache.edge.server.MemoryBudget.Share;
+import java.net.InetAddress;
+import java.util.function.LongSupplier;
 
 /**
- * The first handler of every TCP connection. Counts it, and closes it when the client stops
- * reading. Confined to the event loop.
+ * The first handler of every TCP connection. Counts it, charges its buffers to the memory budget
+ * after each read and flush, and closes it when the client stops reading. Confined to the event
+ * loop.
  */
-final class TcpGuard extends ChannelInboundHandlerAdapter {
+final class TcpGuard extends ChannelDuplexHandler {
+    /** The kernel takes no more than this of what it cannot send yet. */
+    static final long UNSENT_BYTES = 128 << 10;
+
+    /** The objects of a channel and its handlers. */
+    private static final int CONNECTION_BYTES = 4 << 10;
+
+    /** A longer queue has small entries, and is charged in full. */
+    private static final int MAX_INSPECTED_WRITES = 64;
+
+    final Share share;
+    final InputMeter tlsInput = new InputMeter();
+    final InputMeter frameInput = new InputMeter();
     private final ServerContext serverContext;
     private final DeadlineCheck deadlineCheck =
             new DeadlineCheck() {
                 @Override
                 void check(long nowNanos) {
                     checkProgress(nowNanos);
+                    afterRead();
                 }
             };
     private final Channel channel;
+    private LongSupplier protocolBytes = () -> 0;
+    private boolean isStalled;
+    private boolean hasDrained;
     private long pendingSeen;
     private long progressSeen;
     private long progressNanos = System.nanoTime();
 
-    TcpGuard(ServerContext serverContext, Channel channel) {
+    TcpGuard(ServerContext serverContext, Channel channel, InetAddress address) {
         this.serverContext = serverContext;
         this.channel = channel;
+        this.share = serverContext.memory.openTcp(channel.eventLoop(), address, this::reset);
+        share.charge(CONNECTION_BYTES);
+    }
+
+    static TcpGuard of(ChannelPipeline pipeline) {
+        return pipeline.get(TcpGuard.class);
+    }
+
+    /** Sets the source of the bytes that the current protocol holds for the whole connection. */
+    void measureProtocol(LongSupplier bytes) {
+        protocolBytes = bytes;
+        measure();
     }
 
     @Override
@@ -42,6 +77,76 @@ final class TcpGuard extends ChannelInboundHandlerAdapter {
         ctx.fireChannelInactive();
     }
 
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        share.close();
+        afterRead();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        ctx.fireChannelRead(bytes);
+        afterRead();
+        share.evictLosers();
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+        ctx.flush();
+        measure();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        hasDrained |= channel.isWritable();
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    private void afterRead() {
+        tlsInput.settle();
+        frameInput.settle();
+        measure();
+    }
+
+    /**
+     * Also charges a stalled connection for its full buffer in the kernel. So it loses before an
+     * equal one whose client reads.
+     */
+    private void measure() {
+        long input = (long) tlsInput.bytes() + frameInput.bytes();
+        long output = queuedBytes() + (isStalled ? UNSENT_BYTES : 0);
+        share.measured(input + output + protocolBytes.getAsLong());
+    }
+
+    /** Returns the memory of the outbound buffer, where views of the slab take none. */
+    private long queuedBytes() {
+        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+        if (buffer == null || buffer.totalPendingWriteBytes() == 0) {
+            return 0;
+        }
+        var mapped = new MappedBytesCounter();
+        try {
+            buffer.forEachFlushedMessage(mapped);
+        } catch (Exception e) {
+            throw new IllegalStateException("only the counter can throw, and it does not", e);
+        }
+        return buffer.totalPendingWriteBytes() - mapped.bytes;
+    }
+
+    private static final class MappedBytesCounter
+            implements ChannelOutboundBuffer.MessageProcessor {
+        long bytes;
+        private int writes;
+
+        @Override
+        public boolean processMessage(Object message) {
+            if (message instanceof ByteBuf data && MemoryBudget.isMapped(data)) {
+                bytes += data.readableBytes();
+            }
+            return ++writes < MAX_INSPECTED_WRITES;
+        }
+    }
+
     /** Detects progress in the outbound buffer: it shrinks, or its first entry advances. */
     private void checkProgress(long nowNanos) {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
@@ -50,15 +155,30 @@ final class TcpGuard extends ChannelInboundHandlerAdapter {
         }
         long pending = buffer.totalPendingWriteBytes();
         long progress = buffer.currentProgress();
-        if (pending == 0 || pending < pendingSeen || progress != progressSeen) {
+        isStalled =
+                pendingSeen > 0
+                        && pending >= pendingSeen
+                        && progress == progressSeen
+                        && !hasDrained;
+        hasDrained = false;
+        if (!isStalled) {
             progressNanos = nowNanos;
         } else if (nowNanos - progressNanos > serverContext.timeouts.stalledWrite().toNanos()) {
             serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-            // Closes from this first handler: close_notify and GOAWAY could not be written.
-            Futures.ignored(channel.pipeline().firstContext().close());
-            return;
+            reset();
         }
         pendingSeen = pending;
         progressSeen = progress;
+    }
+
+    /**
+     * Closes from this first handler, because close_notify and GOAWAY could not be written. The
+     * kernel drops what it has not sent.
+     */
+    private void reset() {
+        if (channel.isOpen()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            Futures.ignored(channel.pipeline().context(this).close());
+        }
     }
 }

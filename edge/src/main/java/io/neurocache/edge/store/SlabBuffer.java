@@ -2,6 +2,7 @@ package io.neurocache.edge.store;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
+import io.neurocache.edge.http.MappedBytes;
 import io.neurocache.slab.Slab;
 import java.nio.ByteBuffer;
 
@@ -12,7 +13,7 @@ import java.nio.ByteBuffer;
  *
  * <p>Must not be written to, because a published object never changes.
  */
-final class SlabBuffer extends UnpooledDirectByteBuf {
+final class SlabBuffer extends UnpooledDirectByteBuf implements MappedBytes {
     private final Slab slab;
     private final long handle;
 

@@ -1,12 +1,10 @@
 package io.neurocache.edge.write;
 
-import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 
 /**
  * Handles {@code POST /purge}. When the client gets its response, no edge serves the purged objects
@@ -14,14 +12,12 @@ import java.io.IOException;
  *
  * <p>Confined to the exchange's event loop.
  */
-final class PurgeHandler implements Exchange.BodyReceiver {
+final class PurgeHandler {
     /** The maximum length of a body. */
     static final int MAX_BODY_BYTES = 1024 * 1024;
 
     private final ObjectApi.Shared shared;
     private final Exchange exchange;
-    private final ByteArrayOutputStream body = new ByteArrayOutputStream(512);
-    private boolean done;
 
     private PurgeHandler(ObjectApi.Shared shared, Exchange exchange) {
         this.shared = shared;
@@ -33,45 +29,14 @@ final class PurgeHandler implements Exchange.BodyReceiver {
         if (!exchange.request().method().equals("POST")) {
             Fields allow = Fields.of("Allow", "POST");
             shared.responses().text(exchange, 405, "Use POST.", allow);
-        } else if (exchange.requestBodyLength() > MAX_BODY_BYTES) {
-            tooLarge(shared, exchange);
         } else {
-            exchange.receiveBody(new PurgeHandler(shared, exchange));
+            var handler = new PurgeHandler(shared, exchange);
+            BodyAggregator.collect(exchange, MAX_BODY_BYTES, handler::submit, handler::tooLarge);
         }
     }
 
-    @Override
-    public void data(ByteBuf data) {
-        try {
-            append(data);
-        } finally {
-            data.release();
-        }
-    }
-
-    private void append(ByteBuf data) {
-        if (done) {
-            return;
-        }
-        if (body.size() + data.readableBytes() > MAX_BODY_BYTES) {
-            done = true;
-            tooLarge(shared, exchange);
-            return;
-        }
-        try {
-            data.readBytes(body, data.readableBytes());
-        } catch (IOException e) {
-            throw new IllegalStateException("writing to memory failed", e);
-        }
-    }
-
-    @Override
-    public void end(Fields trailers) {
-        if (done) {
-            return;
-        }
-        done = true;
-        switch (PurgeBody.read(body.toByteArray())) {
+    private void submit(byte[] body) {
+        switch (PurgeBody.read(body)) {
             case PurgeBody.Result.Accepted(Purge purge) ->
                     shared.commands().purge(exchange, purge, this::respond);
             case PurgeBody.Result.Rejected(String message) ->
@@ -92,12 +57,7 @@ final class PurgeHandler implements Exchange.BodyReceiver {
         }
     }
 
-    @Override
-    public void failed(String reason) {
-        done = true;
-    }
-
-    private static void tooLarge(ObjectApi.Shared shared, Exchange exchange) {
+    private void tooLarge() {
         String text = "The body is larger than the limit of " + MAX_BODY_BYTES + " bytes.";
         shared.responses().text(exchange, 413, text);
     }

@@ -40,7 +40,7 @@ final class LimitsTest {
         assertEquals(100, Limits.DEFAULTS.maxStreams());
         assertEquals(Duration.ofSeconds(60), Limits.DEFAULTS.idleTimeout());
         assertEquals(Duration.ofSeconds(10), Limits.DEFAULTS.headerTimeout());
-        assertTrue(Limits.DEFAULTS.maxConnections() >= 10_000);
+        assertEquals(0, Limits.DEFAULTS.maxConnections());
     }
 
     @Test

@@ -76,7 +76,8 @@ final class ClientsIT {
                 limits.bodyBytes(),
                 limits.connections(),
                 limits.streams(),
-                0);
+                0,
+                256 << 20);
     }
 
     @BeforeAll

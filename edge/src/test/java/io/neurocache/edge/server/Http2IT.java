@@ -30,7 +30,7 @@ final class Http2IT {
     @BeforeEach
     void start() throws IOException {
         Leaks.watch();
-        ServerLimits limits = new ServerLimits(4 << 10, 2 << 10, 1 << 20, 100, 100, 500);
+        ServerLimits limits = new ServerLimits(4 << 10, 2 << 10, 1 << 20, 100, 100, 500, 64 << 20);
         server =
                 new TestServer(o ->
                         o.withLimits(limits)
@@ -267,12 +267,63 @@ final class Http2IT {
 
     @Test
     void rapidResetsCloseTheConnection() throws IOException {
+        long startNanos = System.nanoTime();
         client.cork();
-        for (int i = 0; i < 400; i++) {
+        for (int i = 0; i < 1_000; i++) {
             client.headers(2 * i + 1, true, get("/held")).reset(2 * i + 1);
         }
         assertEquals(ENHANCE_YOUR_CALM, client.await(Http2Frames.GOAWAY).errorCode());
-        assertTrue(server.handler.handled.get() <= 250);
+        assertTrue(server.handler.handled.get() <= FrequencyLimitTest.allowedSince(startNanos) + 2);
+    }
+
+    @Test
+    void aClientMayCancelAnyNumberOfRequestsThatItHasWaitedFor() throws IOException {
+        int stream = 1;
+        for (int round = 1; round <= 8; round++) {
+            int first = stream;
+            for (int i = 0; i < 90; i++, stream += 2) {
+                client.headers(stream, true, get("/held"));
+            }
+            int handled = 90 * round;
+            TestServer.await("the requests", () -> server.handler.handled.get() == handled);
+            long end = System.nanoTime() + 60_000_000;
+            TestServer.await("some time to pass", () -> System.nanoTime() > end);
+            for (int each = first; each < stream; each += 2) {
+                client.reset(each);
+            }
+        }
+        client.headers(stream, true, get("/still"));
+        assertTrue(client.await(Http2Frames.DATA, Http2Frames.GOAWAY).text().endsWith("/still"));
+    }
+
+    @Test
+    void aClientMayAnswerEachResponseWithAPing() throws IOException {
+        for (int i = 0; i < 1_000; i++) {
+            client.headers(2 * i + 1, true, get("/bytes/1"));
+            assertEquals(
+                    Http2Frames.DATA, client.await(Http2Frames.DATA, Http2Frames.GOAWAY).type());
+            client.send(Http2Frames.PING, 0, 0, new byte[8]);
+        }
+    }
+
+    @Test
+    void theWindowGrowsWithAnUpload() throws IOException {
+        client.headers(1, false, post("/sum"));
+        long window = Http2Connection.STREAM_WINDOW_BYTES;
+        long largest = 0;
+        for (int sent = 0; sent < 1 << 20; sent += 16 << 10) {
+
+            client.send(Http2Frames.DATA, 0, 1, new byte[16 << 10]);
+            window -= 16 << 10;
+            client.send(Http2Frames.PING, 0, 0, new byte[8]);
+            Http2Frames.Frame frame;
+            do {
+                frame = client.await(Http2Frames.PING, Http2Frames.WINDOW_UPDATE);
+                window += frame.stream() == 1 ? frame.payload().getInt(0) : 0;
+            } while (frame.type() != Http2Frames.PING);
+            largest = Math.max(largest, window);
+        }
+        assertTrue(largest > 512 << 10, "the largest window was " + largest);
     }
 
     @Test

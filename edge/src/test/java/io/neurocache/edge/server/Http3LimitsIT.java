@@ -58,13 +58,17 @@ final class Http3LimitsIT {
     void rapidCancellationsCloseTheConnection() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
-            cancelRequests(client, FrequencyLimit.MAX_RESETS / 2);
+            long startNanos = System.nanoTime();
+            cancelRequests(client, FrequencyLimit.BURST / 2);
             assertTrue(client.get("/still").endsWith("/still"), "half the limit is allowed");
 
             cancelRequests(client, FLOOD);
             TestServer.await("the end", () -> !client.connection.isActive());
             int handled = server.handler.handled.get();
-            int most = FrequencyLimit.MAX_RESETS + ServerLimits.defaults().streams() + 1;
+            long most =
+                    FrequencyLimitTest.allowedSince(startNanos)
+                            + ServerLimits.defaults().streams()
+                            + 1;
             assertTrue(handled <= most, handled + " requests reached the handler");
             assertEquals(1, server.server.counters().rejected(RejectReason.MALFORMED));
         }

@@ -54,19 +54,20 @@ final class LifecycleIT {
     }
 
     @Test
-    void closesAndCountsConnectionsAboveTheLimit() throws IOException {
+    void closesTheOldestConnectionAboveTheLimit() throws IOException {
         UnaryOperator<ServerOptions> two =
                 options -> options.withLimits(ServerLimits.defaults().withConnections(2));
-        try (TestServer server = new TestServer(two);
+        try (TestServer server = new TestServer(IoThreads.start(IoThreads.Transport.BEST, 1), two);
                 RawClient first = server.connect();
                 RawClient second = server.connect()) {
             first.send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /1");
             second.send("GET /2 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /2");
             try (RawClient third = server.connect()) {
-                assertEquals("", third.readToEnd().replace("<reset>", ""));
+                third.send("GET /3 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /3");
+                assertEquals("", first.readToEnd().replace("<reset>", ""));
             }
             assertEquals(1, server.server.counters().rejected(RejectReason.CONNECTION_LIMIT));
-            first.send("GET /3 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /3");
+            second.send("GET /4 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /4");
         }
     }
 

@@ -16,8 +16,31 @@ import org.junit.jupiter.api.Test;
 final class RequestBodyReaderTest {
     private final List<String> calls = new ArrayList<>();
     private final RequestBodyReader body =
-            new RequestBodyReader(new UploadRate(1_000, 1), new ServerCounters());
+            new RequestBodyReader(new Memory(), new UploadRate(1_000, 1), new ServerCounters());
     private final Recorder recorder = new Recorder();
+
+    private long heldBytes;
+    private long consumedBytes;
+
+    /** Allows 1 MiB. */
+    private final class Memory implements RequestBodyReader.Source {
+        @Override
+        public boolean hold(long bytes) {
+            boolean fits = heldBytes + bytes <= 1 << 20;
+            heldBytes += fits ? bytes : 0;
+            return fits;
+        }
+
+        @Override
+        public void release(long bytes) {
+            heldBytes -= bytes;
+        }
+
+        @Override
+        public void consumed(int bytes) {
+            consumedBytes += bytes;
+        }
+    }
 
     /** Records all calls, and pauses after each part if {@code pausing} is set. */
     private final class Recorder implements BodyReceiver {
@@ -48,6 +71,29 @@ final class RequestBodyReaderTest {
     }
 
     @Test
+    void queuedBytesAreChargedAndDoNotKeepTheirReadBuffer() {
+        ByteBuf read = bytes("x".repeat(20_000));
+        while (read.isReadable()) {
+            body.data(read.readRetainedSlice(1));
+        }
+        assertTrue(read.release());
+        assertEquals(3 * 8192, heldBytes);
+        assertEquals(0, consumedBytes);
+        body.receive(recorder);
+        assertEquals("x".repeat(20_000), String.join("", calls));
+        assertEquals(0, heldBytes);
+        assertEquals(20_000, consumedBytes);
+    }
+
+    @Test
+    void aBodyThatCannotBeHeldFails() {
+        body.data(bytes("x".repeat(600_000)));
+        body.data(bytes("x".repeat(600_000)));
+        body.receive(recorder);
+        assertEquals(List.of("failed: the server is short of memory"), calls);
+    }
+
+    @Test
     void readsNothingWithoutAReceiver() {
         assertFalse(body.wanted());
         assertTrue(body.receive(recorder));
@@ -60,21 +106,22 @@ final class RequestBodyReaderTest {
         body.data(bytes("b"));
         body.end(Fields.EMPTY);
         body.receive(recorder);
-        assertEquals(List.of("a", "b", "end"), calls);
+        assertEquals(List.of("ab", "end"), calls);
     }
 
     @Test
     void aPauseDuringDeliveryKeepsTheRestQueued() {
+        String a = "a".repeat(8192);
         recorder.pausing = true;
-        body.data(bytes("a"));
+        body.data(bytes(a));
         body.data(bytes("b"));
         body.end(Fields.EMPTY);
         body.receive(recorder);
-        assertEquals(List.of("a"), calls);
+        assertEquals(List.of(a), calls);
         body.resume();
-        assertEquals(List.of("a", "b"), calls);
+        assertEquals(List.of(a, "b"), calls);
         body.resume();
-        assertEquals(List.of("a", "b", "end"), calls);
+        assertEquals(List.of(a, "b", "end"), calls);
     }
 
     @Test

@@ -58,6 +58,10 @@ public final class TestServer implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        threads.close();
+        try {
+            await("an empty memory budget", () -> server.memory().usedBytes() == 0);
+        } finally {
+            threads.close();
+        }
     }
 }

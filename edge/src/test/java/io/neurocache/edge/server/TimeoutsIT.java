@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.Http2Frames;
@@ -40,7 +41,7 @@ final class TimeoutsIT {
     }
 
     private static ServerTimeouts withLongTimeouts() {
-        return new ServerTimeouts(LONG, LONG, LONG, LONG);
+        return new ServerTimeouts(LONG, LONG, LONG, LONG, LONG);
     }
 
     @Test
@@ -167,6 +168,43 @@ final class TimeoutsIT {
                     "bytes passed to the exchange: " + server.handler.bytesPassed.get());
             assertEquals(1, server.server.counters().rejected(RejectReason.TOO_SLOW));
         }
+    }
+
+    @Test
+    void anExchangeEndsEvenIfItsHandlerNeverResponds() throws IOException {
+        start(new ServerTimeouts(LONG, LONG, LONG, LONG, SHORT));
+        assertTrue(
+                server.exchange("GET /held HTTP/1.1\r\nHost: a\r\n\r\n")
+                        .startsWith("HTTP/1.1 504"));
+        assertFalse(
+                server.exchange("GET /begun HTTP/1.1\r\nHost: a\r\n\r\n").endsWith("0\r\n\r\n"));
+        try (Http2Frames client = Http2Frames.connect(server.server.address())) {
+            client.headers(
+                    1,
+                    true,
+                    ":method",
+                    "GET",
+                    ":scheme",
+                    "http",
+                    ":authority",
+                    "a",
+                    ":path",
+                    "/held");
+            assertEquals("the request took too long\n", client.await(Http2Frames.DATA).text());
+            client.headers(
+                    3,
+                    true,
+                    ":method",
+                    "GET",
+                    ":scheme",
+                    "http",
+                    ":authority",
+                    "a",
+                    ":path",
+                    "/begun");
+            assertEquals(3, client.await(Http2Frames.RST_STREAM).stream());
+        }
+        TestServer.await("four ends", () -> server.handler.broken.get() == 4);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.neurocache.edge.testing;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
@@ -293,5 +295,6 @@ public final class EdgeRig implements AutoCloseable {
         } finally {
             edge.close();
         }
+        assertEquals(0, edge.memory().usedBytes(), "bytes left in the memory budget");
     }
 }

@@ -7,6 +7,7 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
+import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -345,16 +346,11 @@ final class AdminApi {
         if (!exchange.request().method().equals("POST")) {
             responses.text(exchange, 405, "Use POST.", Fields.of("Allow", "POST"));
         } else if (isAllowed(exchange, scope)) {
-            exchange.receiveBody(
-                    new BodyAggregator(
-                            MAX_BODY_BYTES,
-                            receiver,
-                            () ->
-                                    error(
-                                            exchange,
-                                            413,
-                                            "TooLarge",
-                                            "the request body is too large")));
+            BodyAggregator.collect(
+                    exchange,
+                    MAX_BODY_BYTES,
+                    receiver,
+                    () -> error(exchange, 413, "TooLarge", "the request body is too large"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -97,17 +98,13 @@ final class ConfigApi {
      * @param isDryRun only checks the file
      */
     void apply(Exchange exchange, long base, boolean isDryRun) {
-        BodyAggregator body =
-                new BodyAggregator(
-                        ClusterConfig.MAX_BYTES,
-                        file -> start(exchange, () -> apply(exchange, file, base, isDryRun)),
-                        () ->
-                                responses.text(
-                                        exchange,
-                                        413,
-                                        "The file is larger than 512 KiB.",
-                                        Fields.EMPTY));
-        exchange.receiveBody(body);
+        BodyAggregator.collect(
+                exchange,
+                ClusterConfig.MAX_BYTES,
+                file -> start(exchange, () -> apply(exchange, file, base, isDryRun)),
+                () ->
+                        responses.text(
+                                exchange, 413, "The file is larger than 512 KiB.", Fields.EMPTY));
     }
 
     private void apply(Exchange exchange, byte[] file, long base, boolean isDryRun)

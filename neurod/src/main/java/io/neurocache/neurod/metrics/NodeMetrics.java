@@ -129,7 +129,7 @@ public final class NodeMetrics implements AutoCloseable {
         TlsMetrics.add(all, edge.certificates(), raft.security(), certificateManager);
         events(all, events.status());
         long droppedLines = accessLog.map(AccessLog::dropped).orElse(0L);
-        ProcessMetrics.add(all, server, droppedLines);
+        ProcessMetrics.add(all, server, edge.memory(), droppedLines);
         return all;
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.metrics;
 
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.server.MemoryBudget;
 import io.neurocache.edge.server.RejectReason;
 import io.neurocache.edge.server.ServerCounters;
 import java.time.Duration;
@@ -18,7 +19,8 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    static void add(List<Metric> all, ServerCounters server, long droppedLines) {
+    static void add(
+            List<Metric> all, ServerCounters server, MemoryBudget memory, long droppedLines) {
         kernel(all, "rss_bytes", "VmRSS", "Resident memory, including mapped files.");
         kernel(all, "rss_anon_bytes", "RssAnon", "Resident anonymous memory.");
         gauge(all, "heap_bytes", "Used Java heap.", ProcessStatus.heapBytes());
@@ -27,6 +29,12 @@ final class ProcessMetrics {
                 "direct_bytes",
                 "Memory of the JVM's direct buffers.",
                 ProcessStatus.directBytes());
+        gauge(all, "client_memory_bytes", "Memory that clients hold.", memory.usedBytes());
+        gauge(
+                all,
+                "client_memory_limit_bytes",
+                "Memory that clients may hold.",
+                memory.capacityBytes());
         gauge(all, "threads", "JVM threads.", ProcessStatus.threads());
         gauge(all, "connections", "Open client connections.", server.connectionsOpen());
         counter(

@@ -231,12 +231,12 @@ public final class Budget {
 
         void remove(T member) {
             T last = heap.removeLast();
-            if (last != member) {
+            if (member.heapIndex < heap.size()) {
                 sift(last, member.heapIndex);
             }
             if (member.changedIndex >= 0) {
                 T moved = changed.removeLast();
-                if (moved != member) {
+                if (member.changedIndex < changed.size()) {
                     moved.changedIndex = member.changedIndex;
                     changed.set(moved.changedIndex, moved);
                 }

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.admin;
+package io.neurocache.edge.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,8 +15,9 @@ class BodyAggregatorTest {
 
     private final List<byte[]> bodies = new ArrayList<>();
     private int tooLarge;
+    private boolean isMemoryShort;
     private final BodyAggregator body =
-            new BodyAggregator(MAX_BYTES, bodies::add, () -> tooLarge++);
+            new BodyAggregator(_ -> !isMemoryShort, MAX_BYTES, bodies::add, () -> tooLarge++);
 
     private void data(int length) {
         ByteBuf data = Unpooled.wrappedBuffer(new byte[length]);
@@ -55,6 +56,16 @@ class BodyAggregatorTest {
         data(1_000);
         body.end(Fields.EMPTY);
         assertEquals(1, tooLarge);
+        assertEquals(List.of(), bodies);
+    }
+
+    @Test
+    void dropsABodyThatTheClientMayNotHold() {
+        isMemoryShort = true;
+        data(10);
+        isMemoryShort = false;
+        data(10);
+        body.end(Fields.EMPTY);
         assertEquals(List.of(), bodies);
     }
 

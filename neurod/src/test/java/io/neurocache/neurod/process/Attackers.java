@@ -1,0 +1,204 @@
+package io.neurocache.neurod.process;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
+import io.netty.handler.codec.http3.DefaultHttp3Headers;
+import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
+import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
+import io.netty.handler.codec.http3.Http3Headers;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicSslContext;
+import io.netty.handler.codec.quic.QuicSslContextBuilder;
+import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import javax.net.ssl.SSLException;
+
+/**
+ * Connections from a range of loopback addresses that make a node hold memory, and never read.
+ * Whether the node accepts them does not matter. Confined to one thread.
+ */
+final class Attackers implements AutoCloseable {
+    private static final int STREAMS = 100;
+    private static final int DEADLINE_SECONDS = 30;
+
+    private final MultiThreadIoEventLoopGroup group =
+            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final SslContext tls;
+    private final QuicSslContext quic =
+            QuicSslContextBuilder.forClient()
+                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                    .applicationProtocols(Http3.supportedApplicationProtocols())
+                    .build();
+    private final InetSocketAddress server;
+    private final int addresses;
+    private int opened;
+
+    Attackers(InetSocketAddress server, int addresses) throws SSLException {
+        this.server = server;
+        this.addresses = addresses;
+        this.tls =
+                SslContextBuilder.forClient()
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .build();
+    }
+
+    /** Returns bytes that many connections can send without a copy. */
+    static ByteBuf shared(byte[] bytes) {
+        return Unpooled.unreleasableBuffer(
+                Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(bytes.length).put(bytes).flip()));
+    }
+
+    private InetSocketAddress nextAddress() {
+        int number = opened++ % addresses;
+        return new InetSocketAddress(
+                InetAddress.ofLiteral("127.1." + number / 250 + "." + (1 + number % 250)), 0);
+    }
+
+    private Channel connect() {
+        return new Bootstrap()
+                .group(group)
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.SO_RCVBUF, 4096)
+                .option(ChannelOption.SO_SNDBUF, 32 << 10)
+                .option(ChannelOption.AUTO_READ, false)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(2048))
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(server, nextAddress())
+                .awaitUninterruptibly()
+                .channel();
+    }
+
+    /** Opens a connection without TLS and sends as much as the node takes. */
+    void send(ByteBuf bytes) {
+        Channel channel = connect();
+        channel.pipeline().addLast(new Discard());
+        var _ = channel.writeAndFlush(bytes.duplicate());
+    }
+
+    /** Opens a connection with TLS and sends a request. */
+    void sendOverTls(String request) throws InterruptedException {
+        Channel channel = connect();
+        SslHandler handler = tls.newHandler(channel.alloc());
+        channel.pipeline().addLast(handler, new Discard());
+        handler.handshakeFuture().await(DEADLINE_SECONDS, SECONDS);
+        channel.writeAndFlush(Unpooled.copiedBuffer(request, ISO_8859_1))
+                .await(DEADLINE_SECONDS, SECONDS);
+        // TLS would go on reading until it has a whole record.
+        var _ =
+                channel.eventLoop()
+                        .submit(() ->
+                                channel.pipeline().toMap().containsValue(handler)
+                                        && channel.pipeline().remove(handler) != null);
+    }
+
+    /** Opens an HTTP/3 connection and as many requests as it may have, none of which ends. */
+    void sendOverHttp3(String method, String path, String cookie, ByteBuf body)
+            throws InterruptedException {
+        ChannelHandler codec =
+                Http3.newQuicClientCodecBuilder()
+                        .sslContext(quic)
+                        .maxIdleTimeout(DEADLINE_SECONDS, SECONDS)
+                        .initialMaxData(16 << 10)
+                        .initialMaxStreamDataBidirectionalLocal(64)
+                        .build();
+        Channel udp =
+                new Bootstrap()
+                        .group(group)
+                        .channel(NioDatagramChannel.class)
+                        .handler(codec)
+                        .bind(nextAddress())
+                        .sync()
+                        .channel();
+        Future<QuicChannel> connecting =
+                QuicChannel.newBootstrap(udp)
+                        .handler(new Http3ClientConnectionHandler())
+                        .streamHandler(new Discard())
+                        .remoteAddress(server)
+                        .connect();
+        if (!connecting.await(DEADLINE_SECONDS, SECONDS) || !connecting.isSuccess()) {
+            return;
+        }
+        QuicChannel connection = connecting.getNow();
+        connection.pipeline().addLast(new Discard());
+
+        for (int i = 0; i < STREAMS && connection.isActive(); i++) {
+            Future<QuicStreamChannel> opening =
+                    Http3.newRequestStream(
+                            connection,
+                            new ChannelInitializer<QuicStreamChannel>() {
+                                @Override
+                                protected void initChannel(QuicStreamChannel stream) {
+                                    stream.config().setAutoRead(false);
+                                    stream.pipeline().addLast(new Discard());
+                                }
+                            });
+            if (opening.await(DEADLINE_SECONDS, SECONDS) && opening.isSuccess()) {
+                Http3Headers head =
+                        new DefaultHttp3Headers()
+                                .method(method)
+                                .scheme("https")
+                                .authority("localhost")
+                                .path(path);
+                head.add("cookie", cookie)
+                        .add("content-length", method.equals("GET") ? "0" : "100000000");
+                opening.getNow()
+                        .writeAndFlush(new DefaultHttp3HeadersFrame(head))
+                        .await(1, SECONDS);
+                if (body.isReadable()) {
+                    var _ =
+                            opening.getNow()
+                                    .writeAndFlush(new DefaultHttp3DataFrame(body.duplicate()));
+                }
+            }
+        }
+    }
+
+    /** Drops what arrives anyway, and the errors of connections that the node has closed. */
+    @ChannelHandler.Sharable
+    private static final class Discard extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            if (!(message instanceof Channel)) {
+                ReferenceCountUtil.release(message);
+            } else {
+                ctx.fireChannelRead(message);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            var _ = ctx.close();
+        }
+    }
+
+    /** Closes all connections. */
+    @Override
+    public void close() {
+        group.shutdownGracefully(0, DEADLINE_SECONDS, SECONDS).awaitUninterruptibly();
+    }
+}
