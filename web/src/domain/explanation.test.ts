@@ -14,6 +14,17 @@ test("an explanation needs a key, and missing parts are empty", () => {
     expect(read?.outcomes).toEqual(["hit", "origin"]);
 });
 
+test("each rule has its place and the keys that count", () => {
+    const rules = [
+        { pattern: "/a/**", conditions: "method GET", line: 4, keys: { cache: "on", ttl: "1h" } },
+        { pattern: "**", conditions: "", line: 2, preset: "drupal", keys: {} },
+    ];
+    expect(readExplanation({ key: "a", route: { rules } })?.rules).toEqual([
+        { place: "line 4", text: "/a/**, method GET: cache on; ttl 1h" },
+        { place: "preset drupal", text: "**" },
+    ]);
+});
+
 test("outcomes are counted in a fixed order", () => {
     expect(countOutcomes(["origin", "hit", "origin"])).toEqual([
         { outcome: "hit", requests: 1 },

@@ -13,6 +13,8 @@ export interface Explanation {
     change: { text: string; line: string; place: string };
     decidedBy: { of: string; field: string; value: string };
     route: { pattern: string; file: string; line: number; origins: readonly string[] } | null;
+    /** The rules that apply, each with the keys that count. */
+    rules: readonly { place: string; text: string }[];
     origin: {
         address: string;
         time: number;
@@ -59,6 +61,7 @@ export function readExplanation(value: unknown): Explanation | null {
             value: text(decidedBy, "value"),
         },
         route: isObject(value.route) ? readRoute(value.route) : null,
+        rules: list(object(value, "route"), "rules").filter(isObject).map(readRule),
         origin: isObject(value.origin) ? readOrigin(value.origin) : null,
         stored: isObject(value.stored)
             ? { bytes: number(value.stored, "bytes"), variants: number(value.stored, "variants") }
@@ -84,6 +87,16 @@ function readRoute(route: Json) {
         file: text(route, "file"),
         line: number(route, "line"),
         origins: list(route, "origins").map(String),
+    };
+}
+
+function readRule(rule: Json) {
+    const preset = text(rule, "preset");
+    const requests = [text(rule, "pattern"), text(rule, "conditions")].filter(Boolean).join(", ");
+    const keys = Object.entries(object(rule, "keys")).map(([name, value]) => `${name} ${value}`);
+    return {
+        place: preset === "" ? `line ${number(rule, "line")}` : `preset ${preset}`,
+        text: keys.length === 0 ? requests : `${requests}: ${keys.join("; ")}`,
     };
 }
 

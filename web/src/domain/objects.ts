@@ -81,29 +81,15 @@ export function describeRemoval(value: unknown): string {
     return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.`;
 }
 
-/** A route with its caching rules (GET /admin/origins). */
+/** A route with the origins of its requests (GET /admin/origins). */
 export interface Route {
-    pattern: string;
-    host: string;
-    conditions: string;
     origins: readonly string[];
-    health: string;
-    defaultTtlSeconds: number | null;
-    staleIfErrorSeconds: number | null;
-    whenPartitioned: string;
 }
 
 export function readRoutes(value: unknown): Route[] {
     const list = isObject(value) && Array.isArray(value.routes) ? value.routes : [];
     return list.filter(isObject).map((route) => ({
-        pattern: String(route.pattern ?? ""),
-        host: typeof route.host === "string" ? route.host : "",
-        conditions: typeof route.conditions === "string" ? route.conditions : "",
         origins: Array.isArray(route.origins) ? route.origins.map(String) : [],
-        health: typeof route.health === "string" ? route.health : "",
-        defaultTtlSeconds: numberOrNull(route.default_ttl_s),
-        staleIfErrorSeconds: numberOrNull(route.stale_if_error_s),
-        whenPartitioned: typeof route.when_partitioned === "string" ? route.when_partitioned : "",
     }));
 }
 

@@ -119,6 +119,7 @@ function Answer({ url }: { url: string }) {
             <div className="answer">
                 <Change change={explanation.change} />
                 <LastResponse explanation={explanation} />
+                <Rules rules={explanation.rules} />
             </div>
             <Requests outcomes={explanation.outcomes} />
             <p className="more">
@@ -246,6 +247,23 @@ function LastResponse({ explanation }: { explanation: Explanation }) {
                     >
                         <dt>{name.toLowerCase()}</dt>
                         <dd>{value}</dd>
+                    </div>
+                ))}
+            </dl>
+        </section>
+    );
+}
+
+function Rules({ rules }: Pick<Explanation, "rules">) {
+    if (rules.length === 0) return null;
+    return (
+        <section>
+            <h2>Rules that apply</h2>
+            <dl className="headers">
+                {rules.map(({ place, text }) => (
+                    <div key={place + text}>
+                        <dt>{place}</dt>
+                        <dd>{text}</dd>
                     </div>
                 ))}
             </dl>

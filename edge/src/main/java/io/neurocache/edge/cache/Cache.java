@@ -1,9 +1,9 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;

@@ -6,7 +6,7 @@ import io.neurocache.base.Budget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
-import io.neurocache.edge.client.OriginGroup;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;

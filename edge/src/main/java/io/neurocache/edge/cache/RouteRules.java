@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
@@ -13,6 +13,7 @@ import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
 import java.time.Duration;
+import java.util.Objects;
 
 /** Translates a request's route into the parameters of the rules that decide on it. Stateless. */
 final class RouteRules {
@@ -20,13 +21,7 @@ final class RouteRules {
 
     /** Returns the origins to call. */
     static OriginGroup group(CacheRequest cacheRequest) {
-        Route route = route(cacheRequest);
-        return new OriginGroup(
-                route.origins(),
-                route.get(RouteKey.CONNECT_TIMEOUT),
-                route.get(RouteKey.RESPONSE_TIMEOUT),
-                route.get(RouteKey.HEALTH),
-                route.originRules());
+        return Objects.requireNonNull(cacheRequest.route(), "no route").originGroup();
     }
 
     /**
@@ -115,13 +110,5 @@ final class RouteRules {
                             ? HitDecision.LeaseRule.SERVE
                             : HitDecision.LeaseRule.VALIDATE_FIRST;
         };
-    }
-
-    private static Route route(CacheRequest cacheRequest) {
-        Route route = cacheRequest.route();
-        if (route == null) {
-            throw new IllegalStateException("a request without a route has no origin");
-        }
-        return route;
     }
 }

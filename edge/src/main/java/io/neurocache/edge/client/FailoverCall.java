@@ -3,6 +3,7 @@ package io.neurocache.edge.client;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;

@@ -1,6 +1,7 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.http.RequestHead;
 import java.util.ArrayList;

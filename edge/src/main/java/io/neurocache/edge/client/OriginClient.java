@@ -1,6 +1,7 @@
 package io.neurocache.edge.client;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 
 /** Sends requests to origins: an {@link OriginPool}, or in tests the origins themselves. */

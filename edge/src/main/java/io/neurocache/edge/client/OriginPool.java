@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.base.Check;
 import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 import java.util.HashMap;
 import java.util.Map;

@@ -90,24 +90,22 @@ public final class Conditions {
         return !list.isEmpty();
     }
 
-    /** Returns whether a value of the Host header meets them, with or without a port. */
-    boolean allowHost(String authority) {
-        return host.isEmpty()
-                || host.equals(authority)
-                || host.equals(HostMap.normalized(authority));
+    /** Returns whether a {@linkplain HostMap#normalized normalized} host meets them. */
+    boolean allowHost(String other) {
+        return host.isEmpty() || host.equals(other);
     }
 
     /**
      * Returns how surely a request meets all conditions.
      *
-     * @param authority its host; empty for an object under /cache/, which belongs to none. The
-     *     restrictions for the host that the client named apply all the same
+     * @param authority its normalized host; empty for an object under /cache/, which belongs to
+     *     none. The restrictions for the host that the client named apply all the same
      */
     Match match(String authority, RequestHead request) {
         Match match =
                 allowHost(authority)
                         ? Match.CERTAIN
-                        : authority.isEmpty() && allowHost(request.authority())
+                        : authority.isEmpty() && allowHost(HostMap.normalized(request.authority()))
                                 ? Match.POSSIBLE
                                 : Match.NONE;
         for (int index = 0; index < list.size() && match != Match.NONE; index++) {

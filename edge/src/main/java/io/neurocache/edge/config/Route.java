@@ -33,7 +33,7 @@ public final class Route {
     private final String name;
     private final int series;
     private final List<OriginAddress> origins;
-    private final OriginRules originRules;
+    private final @Nullable OriginGroup originGroup;
     private final AccessRules access;
     private final StorePolicy storePolicy;
     private final KeyNormalizer keyNormalizer;
@@ -87,7 +87,15 @@ public final class Route {
                         find(RouteKey.NAME),
                         host.isEmpty() ? pattern.toString() : host + "/" + pattern);
         series = hasDestination() ? numbers.applyAsInt(name) : 0;
-        originRules = newOriginRules();
+        originGroup =
+                origins.isEmpty()
+                        ? null
+                        : new OriginGroup(
+                                origins,
+                                get(RouteKey.CONNECT_TIMEOUT),
+                                get(RouteKey.RESPONSE_TIMEOUT),
+                                get(RouteKey.HEALTH),
+                                newOriginRules());
         access =
                 new AccessRules(
                         rules.all(RouteKey.ALLOW),
@@ -218,9 +226,9 @@ public final class Route {
         return origins;
     }
 
-    /** Returns how the origins are used. */
-    public OriginRules originRules() {
-        return originRules;
+    /** Returns the origins and how they are used; only for a route that has some. */
+    public OriginGroup originGroup() {
+        return Objects.requireNonNull(originGroup, "the route has no origin");
     }
 
     /** Returns where clients are sent; null if they are served. */

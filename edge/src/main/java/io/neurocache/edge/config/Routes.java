@@ -196,9 +196,9 @@ public final class Routes {
      * @param host the value of the Host header, with or without a port
      */
     public boolean names(String host) {
-        return list().stream()
-                .map(Rule::conditions)
-                .anyMatch(each -> !each.host().isEmpty() && each.allowHost(host));
+        String name = HostMap.normalized(host);
+        return !name.isEmpty()
+                && list().stream().anyMatch(rule -> rule.conditions().host().equals(name));
     }
 
     /**
@@ -232,7 +232,8 @@ public final class Routes {
         Set<String> keys = new LinkedHashSet<>(List.of(plain));
         UrlPath path = UrlPath.of(target);
         withFormer()
-                .flatMap(routes -> routes.of(host).normalizers(host, path).stream())
+                .flatMap(routes ->
+                        routes.of(host).normalizers(HostMap.normalized(host), path).stream())
                 .map(each -> CacheKey.ofPage("https", each.host(host), each.target(target)))
                 .forEach(key -> keys.add(CacheKey.withoutScheme(key)));
         return List.copyOf(keys);

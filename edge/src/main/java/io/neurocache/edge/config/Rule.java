@@ -148,7 +148,7 @@ public final class Rule {
     /**
      * Returns how surely it matches a request. Only examines the readings that its keys depend on.
      *
-     * @param host the value of the Host header; empty for an object under /cache/
+     * @param host normalized; empty for an object under /cache/
      */
     Match match(String host, UrlPath path, RequestHead request) {
         Match ofPath;

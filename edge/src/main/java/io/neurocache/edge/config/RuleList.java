@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RuleList {
     /** The maximum number of nodes for each rule. Ordinary requests need one or two. */
-    static final int MAX_NODES_PER_RULE = 16;
+    private static final int MAX_NODES_PER_RULE = 16;
 
     private final List<Rule> rules;
     private final String host;
+    private final boolean namesHosts;
+
+    /** The origins that get some paths as they are, so that the rules speak of their pages. */
+    private final List<OriginAddress> directOrigins;
+
     private final ToIntFunction<String> series;
     private volatile Node root = new Node(null, null);
 
@@ -55,7 +61,16 @@ final class RuleList {
     RuleList(List<Rule> rules, String host, ToIntFunction<String> series) {
         this.rules = rules;
         this.host = host;
+        this.namesHosts = rules.stream().anyMatch(rule -> !rule.conditions().host().isEmpty());
         this.series = series;
+        this.directOrigins =
+                rules.stream()
+                        .filter(rule -> !rule.has(RouteKey.REWRITE))
+                        .map(rule -> rule.find(RouteKey.ORIGIN))
+                        .filter(Objects::nonNull)
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList();
     }
 
     List<Rule> rules() {
@@ -63,10 +78,13 @@ final class RuleList {
     }
 
     /** Returns the route of a request, or null if no rule gives it an origin or a redirect. */
-    @Nullable Route match(String authority, UrlPath path, RequestHead request) {
+    @Nullable Route match(String requested, UrlPath path, RequestHead request) {
+        String authority = namesHosts ? HostMap.normalized(requested) : requested;
         Route route = match(authority, path, request, List.of());
         UrlChange rewrite = route == null ? null : route.rewrite();
-        if (route == null || rewrite == null) {
+        if (route == null
+                || rewrite == null
+                || Collections.disjoint(route.origins(), directOrigins)) {
             return route;
         }
         // A rewrite gives a page of the origin a second URL. The restrictions of the first apply.
@@ -79,10 +97,7 @@ final class RuleList {
                         target,
                         request.fields());
         Route direct = match(authority, UrlPath.of(target), rewritten, List.of());
-        return direct == null
-                        || direct.restrictions().isEmpty()
-                        || direct.rewrite() != null
-                        || Collections.disjoint(direct.origins(), route.origins())
+        return direct == null || direct.restrictions().isEmpty()
                 ? route
                 : match(authority, path, request, direct.restrictions());
     }

@@ -1,8 +1,8 @@
 package io.neurocache.edge.fill;
 
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.ReusePolicy;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.upstream;
 
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.client.OriginGroup;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.neurocache.edge.upstream;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
-import io.neurocache.edge.client.OriginGroup;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 
 /** The origin of an object. Confined to the event loop. */

@@ -384,6 +384,29 @@ class RouteOptionsIT {
         }
     }
 
+    @Test
+    void aClientMustPassThePasswordsAndLimitsOfAllRules() throws Exception {
+        String hash = Crypt.crypt("word", "$6$rounds=1000$salt");
+        Duration hour = Duration.ofHours(1);
+        Rule admin =
+                new Rule(Glob.of("private/**"), Conditions.NONE, Rule.Source.NONE)
+                        .with(RouteKey.BASIC_AUTH, Map.of("ali", hash, "cem", hash))
+                        .with(RouteKey.RATE_LIMIT, new RateLimit(100, hour, 1));
+        try (FakeOrigin origin = origin()) {
+            Rule site =
+                    route(origin)
+                            .with(RouteKey.BASIC_AUTH, Map.of("ali", hash, "bo", hash))
+                            .with(RouteKey.RATE_LIMIT, new RateLimit(4, hour, 2));
+            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(admin, site)))) {
+                assertEquals(200, status(rig.ask("GET", "a", "/p", basic("bo:word"))));
+                assertEquals(401, status(rig.ask("GET", "a", "/private/p", basic("bo:word"))));
+                assertEquals(401, status(rig.ask("GET", "a", "/private/p", basic("cem:word"))));
+                assertEquals(200, status(rig.ask("GET", "a", "/private/p", basic("ali:word"))));
+                assertEquals(429, status(rig.ask("GET", "a", "/private/p", basic("ali:word"))));
+            }
+        }
+    }
+
     private static String basic(String credentials) {
         return "Authorization: Basic "
                 + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.RequestHead;

@@ -3,6 +3,7 @@ package io.neurocache.edge.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.util.ArrayList;
 import java.util.List;

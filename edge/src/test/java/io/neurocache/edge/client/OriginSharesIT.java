@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.time.Duration;

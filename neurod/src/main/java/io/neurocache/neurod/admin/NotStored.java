@@ -72,7 +72,7 @@ final class NotStored {
 
     private static String text(Storability.Reason reason, int status, String field) {
         return switch (reason) {
-            case CACHE_OFF -> "The route has \"cache: off\".";
+            case CACHE_OFF -> "A rule that applies has \"cache: off\".";
             case METHOD -> "The last request was not a GET. Only responses to GET are stored.";
             case REQUEST_BODY -> "The last request had a body, which may select the response.";
             case INTERIM -> "The connection changes to another protocol, such as WebSocket.";
@@ -116,8 +116,8 @@ final class NotStored {
         return switch (reason) {
             case CACHE_OFF ->
                     Change.of(
-                            "To cache it, remove \"cache: off\" from the route. Leave it for pages"
-                                    + " that differ between visitors.");
+                            "To cache it, remove \"cache: off\", or give an earlier route \"cache:"
+                                    + " on\". Leave it for pages that differ between visitors.");
             case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM ->
                     Change.of("Nothing has to change: other requests are not affected.");
             case PARTIAL -> Change.of("Let the origin send 206 only to requests with Range.");

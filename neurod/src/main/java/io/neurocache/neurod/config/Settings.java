@@ -112,7 +112,7 @@ public record Settings(
         List<Routes.Listed> routes = origins.routes().all();
         boolean hasPrice =
                 routes.stream()
-                        .map(listed -> listed.route().originRules().cost())
+                        .map(listed -> listed.route().get(RouteKey.PRICE))
                         .anyMatch(cost -> !cost.isFree());
         if (objective != CacheObjective.MONEY || hasPrice) {
             return "";

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -392,6 +393,44 @@ class ExplainIT {
             assertTrue(json.contains("\"outcomes\":[\"error\"]"), json);
             assertEquals("no-route", code(explain(rig, origins, "/other")));
             assertEquals("no-route", code(explain(rig, origins, "/cache/other")));
+        }
+    }
+
+    @Test
+    void listsTheRulesThatApplyWithoutTheirSecrets() throws Exception {
+        Origins origins =
+                origins(
+                        """
+                        origins:
+                          - { pattern: "*.csv", ttl: 1h, request-headers: { X-Key: SECRET } }
+                          - { pattern: "img/**", header: X-Key=SECRET, cookie: a=SECRET }
+                          - { pattern: "shop/**", query: key=SECRET, rewrite: "/a?key=SECRET" }
+                          - { pattern: "shop/**", allow: 10.0.0.0/8, compress: on }
+                          - { pattern: "**", origin: "http://localhost", default-ttl: 1m }
+                        """);
+        try (EdgeRig rig = start(origins)) {
+            RequestHead question = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
+            Explanation explanation =
+                    Explanation.of(
+                            rig.edge().explain("/Shop/a.csv", question),
+                            origins,
+                            1,
+                            Set.of(1),
+                            Set.of(),
+                            0);
+            String text = ExplainText.render(explanation);
+            assertTrue(
+                    text.contains(
+                            """
+                              rules       line 2, *.csv: ttl 1h; request-headers X-Key
+                                          line 5, shop/**: allow 10.0.0.0/8
+                                          line 6, **: origin http://localhost
+                            """),
+                    text);
+            String json = ExplainApi.render(explanation).object();
+            assertTrue(json.contains("\"keys\":{\"allow\":\"10.0.0.0/8\"}"), json);
+            String all = json + new String(OriginsJson.render(origins.routes()), UTF_8);
+            assertFalse(all.contains("SECRET"), all);
         }
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.neurod.MarkdownFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,6 +55,17 @@ class DocumentedFilesTest {
             OriginsFile.read(file);
         } else {
             NodesFile.read(file);
+        }
+    }
+
+    @Test
+    void theReferenceHasEveryKeyOfARoute() throws IOException {
+        List<String> lines =
+                Files.readAllLines(
+                        MarkdownFiles.PROJECT.resolve("docs/reference/configuration.md"));
+        for (RouteKey<?> key : RouteKey.all()) {
+            String start = "| `" + key.name() + "` | ";
+            assertTrue(lines.stream().anyMatch(line -> line.startsWith(start)), start);
         }
     }
 

@@ -120,7 +120,7 @@ final class OriginsFileTest {
                         StorePolicy.SetCookie.STRIP,
                         StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES),
                 route.storePolicy());
-        assertEquals(Duration.ofMinutes(1), route.originRules().headTimeout());
+        assertEquals(Duration.ofMinutes(1), route.originGroup().rules().headTimeout());
     }
 
     private static String describe(Rule rule) {

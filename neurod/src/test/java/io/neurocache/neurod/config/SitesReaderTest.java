@@ -612,10 +612,10 @@ final class SitesReaderTest {
         OriginCost price = new OriginCost(.09, .4, BusyHours.parse("23:30-05:00"));
         assertEquals(
                 new OriginRules(Balance.URL, List.of(3, 1), 100, five, null, Http2.AUTO, price),
-                match(routes, "a.example", "p").originRules());
+                match(routes, "a.example", "p").originGroup().rules());
         assertEquals(
                 new OriginRules(Balance.CLIENT, List.of(3, 1), 100, five, null, Http2.ON, price),
-                match(routes, "a.example", "api").originRules());
+                match(routes, "a.example", "api").originGroup().rules());
         assertEquals(
                 new OriginRules(
                         Balance.URL,
@@ -625,7 +625,7 @@ final class SitesReaderTest {
                         new S3Access("eu-central-1", "id", "secret", ""),
                         Http2.OFF,
                         OriginCost.NONE),
-                match(routes, "a.example", "files/x").originRules());
+                match(routes, "a.example", "files/x").originGroup().rules());
     }
 
     @Test

@@ -1,8 +1,6 @@
-package io.neurocache.edge.client;
+package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.http.Tokens;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +21,6 @@ public record OriginGroup(
         Duration responseTimeout,
         String healthPath,
         OriginRules rules) {
-    /** The default connect timeout. */
-    public static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(3);
-
-    /** The default response timeout. */
-    public static final Duration DEFAULT_RESPONSE_TIMEOUT = Duration.ofSeconds(30);
-
     /**
      * Requires addresses, positive timeouts, and a health path that is empty or starts with a
      * slash.
@@ -62,11 +54,14 @@ public record OriginGroup(
     /** Creates a group with default timeouts and without health checks. */
     public static OriginGroup of(OriginAddress... addresses) {
         return new OriginGroup(
-                List.of(addresses), DEFAULT_CONNECT_TIMEOUT, DEFAULT_RESPONSE_TIMEOUT, "");
+                List.of(addresses),
+                RouteKey.CONNECT_TIMEOUT.defaultValue(),
+                RouteKey.RESPONSE_TIMEOUT.defaultValue(),
+                "");
     }
 
     /** Returns a group with the same timeouts for a single address. */
-    OriginGroup only(OriginAddress address) {
+    public OriginGroup only(OriginAddress address) {
         return new OriginGroup(
                 List.of(address), connectTimeout, responseTimeout, healthPath, rules.forOne());
     }

@@ -1,0 +1,241 @@
+package io.neurocache.neurod.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.rules.StorePolicy;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How the routes of a file, its sites and their presets combine. */
+final class RulesAddUpTest {
+    private static final InetAddress STRANGER = InetAddress.ofLiteral("192.0.2.1");
+
+    private static Routes read(String text) throws ConfigException {
+        ConfigErrors errors = new ConfigErrors();
+        Origins origins = OriginsFile.parse(Path.of("origins.yaml"), text, errors);
+        errors.throwIfAny();
+        return origins.routes();
+    }
+
+    private static Routes site(String keys, String... routes) throws ConfigException {
+        return read(
+                "sites: [{ hosts: example.com, origin: 'http://app', routes: [%s], %s }]"
+                        .formatted(String.join(", ", routes), keys));
+    }
+
+    private static RequestHead request(String target, String... fields) {
+        return new RequestHead("GET", "https", "example.com", target, Fields.of(fields));
+    }
+
+    private static Route route(Routes routes, String target, String... fields) {
+        return Objects.requireNonNull(
+                routes.match("example.com", UrlPath.of(target), request(target, fields)));
+    }
+
+    @Test
+    void eachKeyIsDecidedOnItsOwn() throws Exception {
+        Routes routes =
+                site(
+                        "headers: { X-A: site, X-B: site }",
+                        "{ path: '*.csv', ttl: 1h, headers: { X-A: file } }",
+                        "{ cookie: 'session*', cache: off }",
+                        "{ path: '/admin/**', allow: 10.0.0.0/8 }",
+                        "{ path: '/admin/**', origin: 'http://admin' }");
+
+        Route route = route(routes, "/admin/users.csv", "Cookie", "session=1");
+        assertFalse(route.access().permits(STRANGER));
+        assertFalse(route.isCached());
+        assertEquals("admin", route.origins().getFirst().host());
+        assertEquals(Fields.of("X-B", "site", "X-A", "file"), route.responseFields().added());
+        assertEquals(3600, route(routes, "/admin/users.csv").storePolicy().ttlSeconds());
+        assertFalse(route(routes, "/admin/users.csv").mayPrefetch());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rate-limit: 1/s, false", "ttl: 1h, false", "cache: on, true", "lift: cache, true"})
+    void onlyARouteThatNamesTheCacheLiftsTheBypassOfAPreset(String key, boolean isCached)
+            throws Exception {
+        Routes routes = site("preset: wordpress, cache: on", "{ path: '/shop/**', " + key + " }");
+
+        assertEquals(isCached, route(routes, "/shop/a", "Cookie", "comment_author_1=a").isCached());
+        assertFalse(route(routes, "/Shop/a", "Cookie", "comment_author_1=a").isCached());
+    }
+
+    @Test
+    void aLiftRemovesAKeyFromLaterRulesForCertainMatches() throws Exception {
+        Routes routes =
+                site(
+                        "allow: 10.0.0.0/8, rate-limit: 1/s, ttl: 1h",
+                        "{ path: '/private/**', allow: 10.1.0.0/16 }",
+                        "{ path: '*.css', lift: [allow, rate-limit, ttl], rate-limit: 9/s }");
+
+        Route style = route(routes, "/a.css");
+        assertTrue(style.access().permits(STRANGER));
+        assertEquals("[9/1s]", style.access().rateLimits().toString());
+        assertEquals(StorePolicy.ESTIMATED, style.storePolicy().ttlSeconds());
+        for (String target : List.of("/private/a.css", "/a.CSS", "/a;.css", "/a.php/a.css")) {
+            assertFalse(route(routes, target).access().permits(STRANGER), target);
+        }
+    }
+
+    @Test
+    void onlyALifetimeOfZeroCoversOtherSpellings() throws Exception {
+        Routes routes =
+                site("ttl: 1m", "{ path: '/cart/**', ttl: 0s }", "{ path: '*.css', ttl: 1d }");
+
+        assertEquals(0, route(routes, "/Cart/a").storePolicy().ttlSeconds());
+        assertEquals(60, route(routes, "/account;.css").storePolicy().ttlSeconds());
+    }
+
+    @Test
+    void whatDescribesAnOriginStaysWithIt() throws Exception {
+        Routes routes =
+                read(
+                        """
+                        origins:
+                          - { pattern: "api/**", origin: http://api }
+                          - { pattern: "img/**", origin: [http://a, http://b] }
+                          - pattern: "**"
+                            origin: [http://a, http://b]
+                            weights: [1, 2]
+                            health: /ping
+                            rewrite: /app/**
+                            request-headers: { X-Key: secret, Cookie: "" }
+                            deny: 192.0.2.1
+                        """);
+
+        Route api = route(routes, "/api/a");
+        assertEquals(Fields.EMPTY, api.requestFields().apply(Fields.of("Cookie", "a=b")));
+        assertEquals("", api.get(RouteKey.HEALTH));
+        assertEquals(List.of(), api.get(RouteKey.WEIGHTS));
+        assertNull(api.rewrite());
+        assertFalse(api.access().permits(STRANGER));
+        assertEquals("secret", route(routes, "/img/a").requestFields().added().first("X-Key"));
+    }
+
+    @Test
+    void anotherSpellingLosesTheFieldsOfTheClientButGetsNoCredential() throws Exception {
+        Routes routes = site("", "{ path: '*.css', request-headers: { X-Key: secret } }");
+
+        for (String target : List.of("/a.CSS", "/admin;.css")) {
+            assertEquals(
+                    Fields.EMPTY,
+                    route(routes, target).requestFields().apply(Fields.of("X-Key", "mine")));
+        }
+    }
+
+    @Test
+    void onlyARouteWithAnOriginEscapesTheRedirectOfItsSite() throws Exception {
+        Routes routes =
+                read(
+                        """
+                        sites:
+                          - hosts: example.com
+                            redirect: https://www.example.com/**
+                            routes:
+                              - { path: /login, rate-limit: 1/s }
+                              - { path: /feed, origin: http://app }
+                        """);
+
+        assertEquals(List.of(), route(routes, "/login").origins());
+        assertNull(route(routes, "/feed").redirect());
+    }
+
+    @Test
+    void aPresetHasTheConditionsOfItsRoute() throws Exception {
+        Routes routes =
+                read(
+                        """
+                        origins:
+                          - { pattern: "**", cookie: blog, origin: http://blog, preset: wordpress }
+                          - { pattern: "**", origin: http://app }
+                        """);
+
+        assertFalse(route(routes, "/wp-admin/", "Cookie", "blog=1").isCached());
+        assertTrue(route(routes, "/wp-admin/").isCached());
+    }
+
+    @Test
+    void theRestrictionsOfAHostAlsoCoverItsRequestsByKey() throws Exception {
+        Routes routes =
+                read(
+                        """
+                        origins:
+                          - { pattern: "private/**", host: example.com, allow: 10.0.0.0/8 }
+                          - { pattern: "**", origin: http://app }
+                        """);
+
+        Route route = routes.match("", UrlPath.of("private/a"), request("/cache/private/a"));
+        assertFalse(Objects.requireNonNull(route).access().permits(STRANGER));
+    }
+
+    @Test
+    void theIdentityFollowsWhatMayChangeTheResponse() throws Exception {
+        String[] rules = {
+            "{ path: /limited, allow: 10.0.0.0/8 }",
+            "{ path: /other, origin: 'http://other' }",
+            "{ path: /host, preserve-host: off }",
+            "{ path: /moved, rewrite: /a }",
+            "{ path: /field, request-headers: { X-A: b } }",
+            "{ cookie: lang=de, ttl: 1h }"
+        };
+        Routes routes = site("", rules);
+
+        long plain = route(routes, "/").identity();
+        assertEquals(plain, route(site("", rules), "/limited").identity());
+        for (String target : List.of("/other", "/host", "/moved", "/field")) {
+            assertNotEquals(plain, route(routes, target).identity(), target);
+        }
+        long german = route(routes, "/", "Cookie", "lang=de").identity();
+        assertNotEquals(plain, german);
+        assertNotEquals(german, route(routes, "/", "Cookie", "lang=de; lang=en").identity());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cache: off|{ path: /a, ttl: 1h }|turns the cache off; add cache: on",
+                "''|{ path: '/a/**', allow: 10.0.0.1 }, { path: /a/b, lift: allow }|lift of the"
+                        + " route for \"/a/b\" is never used",
+                "''|{ path: '/a/**', redirect: /b }, { path: /a/b, origin: 'http://c' }|origin of"
+                        + " the route for \"/a/b\" is never used",
+                "''|{ path: /a, lift: origin }|must name a key such as allow",
+                "''|{ path: /a, basic-auth: off }|basic-auth must be a mapping",
+                "''|{ path: /a, basic-auth: {} }|basic-auth must not be empty",
+                "''|{ path: /a, price: 1 }|price requires origin beside it",
+                "redirect: /a|{ path: /b }|origin has no effect beside redirect",
+            })
+    void aKeyWithoutEffectIsAnError(String keys, String routes, String message) {
+        List<String> errors =
+                assertThrows(ConfigException.class, () -> site(keys, routes)).errors();
+
+        assertTrue(errors.getFirst().contains(message), errors::toString);
+    }
+
+    @Test
+    void aGeneralRouteNeedsAnOriginForAllItsRequests() {
+        String text =
+                "origins: [{ pattern: 'a/**', deny: 10.0.0.1 }, { pattern: '*.js', origin:"
+                        + " 'http://a' }]";
+        List<String> errors = assertThrows(ConfigException.class, () -> read(text)).errors();
+
+        assertTrue(errors.getFirst().contains("\"a/**\" needs an origin"), errors::toString);
+    }
+}
