@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyWriter;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.server.ClientReceiver;
 import io.neurocache.raft.server.PortConnection;
 import io.neurocache.raft.wire.ByteSink;
@@ -15,7 +16,8 @@ import java.util.Arrays;
  * The requests of a client's connection.
  *
  * <p>Reading from a client pauses while it has {@link #MAX_REQUESTS} requests in flight or does not
- * read its replies. Event loop only.
+ * read its replies. While memory is short, it pauses much earlier, so that busy clients are slowed
+ * down before they lose a connection. Event loop only.
  */
 final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink {
     /** The maximum number of requests in flight on a connection. */
@@ -26,12 +28,19 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
     /** Reading from a client pauses when more bytes of replies are waiting for its socket. */
     static final int MAX_PENDING_BYTES = 1 << 20;
 
+    /** What a request in flight takes besides its frame. */
+    private static final int REQUEST_BYTES = 384;
+
+    /** What a connection may have in flight while memory is short. */
+    private static final int SHORT_BYTES = 8 << 10;
+
     private static final String TOO_MANY_REQUESTS = "too many requests are in flight";
 
     private final RequestHandler handler;
     private final PortConnection connection;
     private final ByteSink sink;
     private int inFlight;
+    private long inFlightBytes;
     private boolean isPaused;
 
     /**
@@ -59,13 +68,17 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
             malformed(e);
             return;
         }
-        if (!handler.admit()) {
+        boolean readsFile = request instanceof ServerRequest.ReadSnapshot;
+        int held = REQUEST_BYTES + length + (readsFile ? RequestHandler.SNAPSHOT_PIECE_BYTES : 0);
+        if (!admit(held)) {
             send(request.id(), new Reply.Failed(ErrorCode.OVERLOADED, TOO_MANY_REQUESTS));
             pauseOrResume();
             return;
         }
         inFlight++;
+        inFlightBytes += held;
         PendingRequest pendingRequest = handler.pending(request, this);
+        pendingRequest.setHeldBytes(held);
         try {
             handler.serve(pendingRequest, copy);
         } catch (RuntimeException | Error e) {
@@ -74,10 +87,30 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         pauseOrResume();
     }
 
+    private boolean admit(long bytes) {
+        if (!connection.memory().holdRequest(bytes)) {
+            return false;
+        }
+        boolean isAdmitted = handler.admit();
+        if (!isAdmitted) {
+            connection.memory().releaseRequest(bytes);
+        }
+        return isAdmitted;
+    }
+
+    /** Nobody reads the replies of a closed connection, so they need not be created either. */
+    @Override
+    public boolean isFull() {
+        return connection.isClosed()
+                || (connection.memory().isShort() && connection.pendingBytes() > MAX_PENDING_BYTES);
+    }
+
     /** Queues the reply to a request in flight. */
     @Override
     public void reply(PendingRequest pendingRequest, Reply reply) {
         inFlight--;
+        inFlightBytes -= pendingRequest.heldBytes();
+        connection.memory().releaseRequest(pendingRequest.heldBytes());
         Check.invariant(inFlight >= 0, "a request was answered twice");
         handler.completed(pendingRequest, reply);
         send(pendingRequest.request().id(), reply);
@@ -115,8 +148,11 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
             return;
         }
         long pending = connection.pendingBytes();
-        boolean tooMuch = inFlight >= MAX_REQUESTS || pending > MAX_PENDING_BYTES;
-        boolean little = inFlight <= RESUME_REQUESTS && pending <= MAX_PENDING_BYTES;
+        boolean mustWait =
+                pending > MAX_PENDING_BYTES
+                        || (inFlightBytes > SHORT_BYTES && connection.memory().isShort());
+        boolean tooMuch = inFlight >= MAX_REQUESTS || mustWait;
+        boolean little = inFlight <= RESUME_REQUESTS && !mustWait;
         if (!isPaused && tooMuch && !connection.isPeer()) {
             isPaused = true;
             connection.setReading(false);

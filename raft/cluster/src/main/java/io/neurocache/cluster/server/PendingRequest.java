@@ -1,5 +1,7 @@
 package io.neurocache.cluster.server;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.server.Confirmation;
@@ -8,10 +10,14 @@ import io.neurocache.raft.wire.ErrorReply;
 
 /** A request that has not been answered yet. It gets exactly one reply. Event loop only. */
 final class PendingRequest implements Confirmation {
+    private static final Reply FULL =
+            new Reply.Failed(ErrorCode.OVERLOADED, "too many replies are waiting to be sent");
+
     private final Request request;
     private final long deadlineNanos;
     private final ReplySink sink;
     private final ReplySource source;
+    private long heldBytes;
     private boolean hasReplied;
 
     /** Sends replies back to where requests came from. */
@@ -19,6 +25,11 @@ final class PendingRequest implements Confirmation {
     interface ReplySink {
         /** Sends the only reply to a request. */
         void reply(PendingRequest pendingRequest, Reply reply);
+
+        /** Returns whether there is no room for a reply that may be large. */
+        default boolean isFull() {
+            return false;
+        }
     }
 
     /** Creates the replies to requests that the cluster has confirmed. */
@@ -45,6 +56,15 @@ final class PendingRequest implements Confirmation {
         return request;
     }
 
+    /** Returns what is charged to its client until the reply. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    void setHeldBytes(long bytes) {
+        heldBytes = bytes;
+    }
+
     @Override
     public long deadlineNanos() {
         return deadlineNanos;
@@ -52,7 +72,8 @@ final class PendingRequest implements Confirmation {
 
     @Override
     public void confirmed(long index) {
-        reply(source.replyTo(request, index));
+        boolean isRead = request instanceof KvRequest || request instanceof EdgeRequest;
+        reply(isRead && sink.isFull() ? FULL : source.replyTo(request, index));
     }
 
     @Override

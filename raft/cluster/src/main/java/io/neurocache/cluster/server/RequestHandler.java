@@ -35,13 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestHandler implements ReplicatedState.Listener {
     /** The size of a chunk for a client; encoded in base64, it is far below the frame limit. */
-    private static final int SNAPSHOT_PIECE_BYTES = 1 << 20;
+    static final int SNAPSHOT_PIECE_BYTES = 1 << 20;
 
     private static final Reply INTERNAL_ERROR =
             new Reply.Failed(ErrorCode.INTERNAL, "internal error while serving the request");
-
-    private static final Reply FULL =
-            new Reply.Failed(ErrorCode.OVERLOADED, "too many replies are waiting to be sent");
 
     private final Driver driver;
     private final ReplicatedState state;
@@ -234,7 +231,6 @@ final class RequestHandler implements ReplicatedState.Listener {
     /** Replies to a request that the cluster has confirmed. Writes are answered when applied. */
     private Reply replyTo(Request request, long index) {
         return switch (request) {
-            case KvRequest _, EdgeRequest _ when driver.isOutputFull() -> FULL;
             case KvRequest.Get get -> state.kv().get(get, index);
             case KvRequest.Scan scan -> state.kv().scan(scan, index);
             case EdgeRequest.Entries entries -> state.kv().entries(entries, index);

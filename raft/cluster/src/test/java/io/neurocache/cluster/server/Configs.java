@@ -81,7 +81,7 @@ final class Configs {
                         raft.tick(),
                         snapshotBytes,
                         raft.snapshotAge(),
-                        raft.maxConnections(),
+                        raft.memoryBytes(),
                         raft.security()));
     }
 

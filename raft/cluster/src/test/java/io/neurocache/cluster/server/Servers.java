@@ -130,7 +130,8 @@ final class Servers implements AutoCloseable {
                         Duration.ofMillis(20),
                         64 << 20,
                         Duration.ofDays(1),
-                        12_000,
+                        // As in a daemon with the default heap.
+                        32 << 20,
                         PortSecurity.NONE);
         ClusterServerConfig config =
                 new ClusterServerConfig(raft, "test", Duration.ofSeconds(10), LEASE, 1 << 16);

@@ -130,7 +130,8 @@ public final class SimulatedServer {
                         production.tick(),
                         snapshotBytes,
                         Duration.ofDays(1),
-                        production.maxConnections(),
+                        // Not by the heap, so that a seed gives the same run everywhere.
+                        32 << 20,
                         PortSecurity.NONE),
                 "simulated");
     }

@@ -48,11 +48,7 @@ final class Connections {
     }
 
     void opened(PortConnection connection) {
-        if (open.size() >= config.maxConnections()) {
-            connection.close();
-        } else {
-            open.add(connection);
-        }
+        open.add(connection);
     }
 
     void closed(PortConnection connection) {

@@ -9,7 +9,6 @@ import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.DamagedStateException;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageStatus;
-import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
@@ -35,7 +34,6 @@ public final class Driver {
     private final RaftNode node;
     private final Peers peers;
     private final Snapshots snapshots;
-    private final LoopBuffers buffers;
     private final Replica replica;
     private final Connections connections;
     private final RaftListener listener;
@@ -56,14 +54,12 @@ public final class Driver {
             StateMachine machine,
             Peers peers,
             Snapshots snapshots,
-            LoopBuffers buffers,
             Function<Driver, RaftListener> application) {
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.node = node;
         this.peers = peers;
         this.snapshots = snapshots;
-        this.buffers = buffers;
         this.replica =
                 new Replica(config, this, nanoClock, storage, node, machine, peers, snapshots);
         this.connections = new Connections(config, nanoClock, peers);
@@ -137,11 +133,6 @@ public final class Driver {
      */
     public String rejectionOf(int member) {
         return peers.rejectionOf(member);
-    }
-
-    /** Returns whether too much output is queued, so that large replies should be rejected. */
-    public boolean isOutputFull() {
-        return buffers.isOutFull();
     }
 
     /** Returns the time on the server's clock. */

@@ -2,6 +2,7 @@ package io.neurocache.raft.server;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
+import io.neurocache.raft.transport.ConnectionMemory;
 import io.neurocache.raft.transport.FrameConnection;
 import io.neurocache.raft.transport.FrameReceiver;
 import io.neurocache.raft.wire.ByteSink;
@@ -44,6 +45,7 @@ public final class PortConnection implements FrameReceiver {
     public void opened(FrameConnection opened) {
         connection = opened;
         driver.connections().opened(this);
+        opened.startCharging();
     }
 
     @Override
@@ -91,6 +93,7 @@ public final class PortConnection implements FrameReceiver {
                                 ? driver.connections().rejectionOf(hello)
                                 : "its certificate is for clients only (no serverAuth)";
                 if (rejection.isEmpty()) {
+                    memory().exempt();
                     peer = hello.from();
                     directoryId = hello.directoryId();
                     write(driver.connections().helloFor(hello));
@@ -185,6 +188,16 @@ public final class PortConnection implements FrameReceiver {
     /** Returns the number of bytes that the socket has not accepted yet. */
     public long pendingBytes() {
         return connection().pendingBytes();
+    }
+
+    /** Returns what the connection holds. */
+    public ConnectionMemory memory() {
+        return connection().memory();
+    }
+
+    /** Returns whether the connection is closed, or is closing to free its memory. */
+    public boolean isClosed() {
+        return isClosed || connection().isClosed();
     }
 
     /** Returns whether more frames can arrive. */

@@ -21,7 +21,6 @@ import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.StorageListener;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
-import io.neurocache.raft.transport.PendingHandshakes;
 import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.ByteSink;
 import java.io.IOException;
@@ -53,7 +52,6 @@ public final class RaftServer implements AutoCloseable {
     private final Environment environment;
     private final ServerThreads threads;
     private final StateMachine machine;
-    private final LoopBuffers buffers = new LoopBuffers();
     private final PortPipelines pipelines;
     private volatile PortSecurity security;
     private @Nullable RaftStorage storage;
@@ -71,7 +69,9 @@ public final class RaftServer implements AutoCloseable {
         this.security = config.security();
         this.pipelines =
                 new PortPipelines(
-                        () -> security, buffers, new PendingHandshakes(), threads.handshakes());
+                        () -> security,
+                        new LoopBuffers(config.memoryBytes()),
+                        threads.handshakes());
     }
 
     /**
@@ -174,7 +174,6 @@ public final class RaftServer implements AutoCloseable {
                         machine,
                         peers,
                         snapshots,
-                        buffers,
                         application);
         assembled.replica().completed(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
         peers.setConfiguration(node.configuration());

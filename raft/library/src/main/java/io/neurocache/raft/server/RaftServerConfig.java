@@ -30,7 +30,8 @@ import java.util.TreeSet;
  * @param snapshotBytes the size of the log since the last snapshot that triggers the next one
  * @param snapshotAge the age of the last snapshot that triggers the next one if there are new
  *     entries
- * @param maxConnections the maximum number of connections; more are closed at once
+ * @param memoryBytes what all clients together can make the server hold: connections, frames,
+ *     requests and replies. At least 1 MiB; the largest frame needs 22 MiB
  * @param security the secret and certificates for the port and for connections to other servers
  */
 public record RaftServerConfig(
@@ -44,7 +45,7 @@ public record RaftServerConfig(
         Duration tick,
         long snapshotBytes,
         Duration snapshotAge,
-        int maxConnections,
+        long memoryBytes,
         PortSecurity security) {
 
     private static final long DEFAULT_SNAPSHOT_BYTES = 256L << 20;
@@ -55,7 +56,8 @@ public record RaftServerConfig(
      */
     private static final int ELECTION_TIMEOUT_TICKS = 50;
 
-    private static final int DEFAULT_MAX_CONNECTIONS = 12_000;
+    /** By default, clients may use this part of the heap. */
+    private static final int HEAP_DIVISOR = 8;
 
     /**
      * The size of a message with entries. The core caches four times as much of its log, which must
@@ -80,7 +82,7 @@ public record RaftServerConfig(
         Check.argument(tick.toNanos() >= 1_000_000, "tick must be at least 1 ms");
         Check.argument(snapshotBytes >= 1, "snapshotBytes must be at least 1");
         Check.argument(!snapshotAge.isNegative(), "snapshotAge must not be negative");
-        Check.argument(maxConnections >= 1, "maxConnections must be at least 1");
+        Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB", memoryBytes);
     }
 
     /** Returns the defaults: 10 ms ticks, a snapshot per 256 MiB or day. */
@@ -97,7 +99,7 @@ public record RaftServerConfig(
                 Duration.ofMillis(10),
                 DEFAULT_SNAPSHOT_BYTES,
                 Duration.ofDays(1),
-                DEFAULT_MAX_CONNECTIONS,
+                Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
                 PortSecurity.NONE);
     }
 
@@ -124,7 +126,7 @@ public record RaftServerConfig(
                 tick,
                 snapshotBytes,
                 snapshotAge,
-                maxConnections,
+                memoryBytes,
                 other);
     }
 

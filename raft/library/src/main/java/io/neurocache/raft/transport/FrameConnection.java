@@ -16,6 +16,7 @@ import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
 import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Input is split in a buffer that all connections of the event loop share, so an idle connection
  * needs no buffer. Only incomplete frames are kept. Their memory grows with the bytes that arrive,
- * not with the length that the frame claims. {@link LoopBuffers} limits the total for all
- * connections; one that would exceed the limit gets an error and is closed.
+ * not with the length that the frame claims.
+ *
+ * <p>The {@link ConnectionMemory} of a client is charged before it is allocated.
  *
  * <p>Event loop only, except {@link #toString}.
  */
@@ -36,14 +38,12 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(FrameConnection.class);
     private static final byte[] EMPTY = {};
     private static final int INITIAL_OUT_BYTES = 1024;
+    private static final int MAX_OUT_GROWTH_BYTES = 1 << 20;
     private static final int CLOSE_SECONDS = 5;
-
-    /** A frame of the maximum size, and what may follow it in the same read. */
-    private static final int MAX_PARTIAL_BYTES =
-            Frames.LENGTH_BYTES + Frames.MAX_BYTES + LoopBuffers.READ_BYTES;
 
     private final FrameReceiver receiver;
     private final LoopBuffers buffers;
+    private final ConnectionMemory memory;
     private @Nullable ChannelHandlerContext context;
     private @Nullable ByteBuf out;
     private byte[] partial = EMPTY;
@@ -57,6 +57,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     public FrameConnection(FrameReceiver receiver, LoopBuffers buffers) {
         this.receiver = receiver;
         this.buffers = buffers;
+        this.memory = new ConnectionMemory(buffers);
     }
 
     /** Sets the maximum frame size, which is small until the peer is authenticated. */
@@ -67,6 +68,30 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     /** Returns whether the peer may be a server by its certificate; always true without TLS. */
     public boolean mayBeServer() {
         return PortPipelines.mayBeServer(channel());
+    }
+
+    // ---- Memory.
+
+    /** Starts to charge the connection to the address of its client. */
+    public void startCharging() {
+        memory.open(channel(), this::revoke);
+    }
+
+    /** Returns what the connection holds. */
+    public ConnectionMemory memory() {
+        return memory;
+    }
+
+    /** Frees the memory at once, without waiting for the end of TLS. */
+    private void revoke() {
+        log.debug("{} closed: its address holds most of the memory for clients", this);
+        isInputClosed = true;
+        isClosed = true;
+        setPartial(EMPTY, 0);
+        dropOutput();
+        if (channel().isOpen()) {
+            var _ = channel().pipeline().firstContext().close();
+        }
     }
 
     // ---- Reading.
@@ -107,11 +132,15 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         int end = deliver(partial, partialLength);
         if (end > 0 || isInputClosed) {
             keepPartial(partial, end, partialLength);
+        } else if (!memory.setPartial(partial.length)) {
+            rejectPartial();
         }
     }
 
     /** Delivers all complete frames; returns the position after the last one delivered. */
     private int deliver(byte[] bytes, int end) {
+        // The requests are charged instead. Otherwise the largest frame would need twice its size.
+        memory.setPartial(0);
         int at = 0;
         while (!isInputClosed && !isPaused) {
             int length;
@@ -138,7 +167,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     /** Keeps the bytes that were not delivered, in an array of the exact size. */
     private void keepPartial(byte[] bytes, int from, int to) {
         int length = isClosed ? 0 : to - from;
-        if (!buffers.canKeepPartial((long) length - partial.length)) {
+        if (!memory.setPartial(length) && !isClosed) {
             rejectPartial();
             return;
         }
@@ -149,8 +178,10 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         if (partial.length >= length) {
             return true;
         }
-        int grown = Math.max(length, Math.min(2 * length, MAX_PARTIAL_BYTES));
-        if (!buffers.canKeepPartial((long) grown - partial.length)) {
+        // Not much beyond the end of the first frame, which the array is for.
+        long claimed = partialLength < Frames.LENGTH_BYTES ? 0 : ByteBuffer.wrap(partial).getInt();
+        int grown = Math.clamp(claimed + LoopBuffers.READ_BYTES, length, 2 * length);
+        if (!memory.setPartial(grown)) {
             rejectPartial();
             return false;
         }
@@ -161,13 +192,13 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
     private void rejectPartial() {
         isInputClosed = true;
         setPartial(EMPTY, 0);
+        memory.setPartial(0);
         receiver.malformed(
                 WireException.framingLost(
                         ErrorCode.OVERLOADED, "too many incomplete frames are buffered"));
     }
 
     private void setPartial(byte[] array, int length) {
-        buffers.addPartialBytes((long) array.length - partial.length);
         partial = array;
         partialLength = length;
     }
@@ -184,13 +215,18 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         isInputClosed = true;
         isClosed = true;
         setPartial(EMPTY, 0);
+        dropOutput();
+        memory.close();
+        receiver.closed();
+    }
+
+    private void dropOutput() {
         ByteBuf gathered = out;
         if (gathered != null) {
             out = null;
-            buffers.addOutBytes(-gathered.readableBytes());
+            memory.release(gathered.capacity());
             gathered.release();
         }
-        receiver.closed();
     }
 
     @Override
@@ -239,14 +275,29 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         if (isClosed) {
             return;
         }
-        ByteBuf buffer = out;
+        ByteBuf buffer = outputFor(Frames.LENGTH_BYTES + length);
         if (buffer == null) {
-            int first = Math.max(Frames.LENGTH_BYTES + length, INITIAL_OUT_BYTES);
-            buffer = channel().alloc().directBuffer(first);
-            out = buffer;
+            revoke();
+        } else {
+            buffer.writeInt(length).writeBytes(payload.array(), 0, length);
         }
-        buffer.writeInt(length).writeBytes(payload.array(), 0, length);
-        buffers.addOutBytes(Frames.LENGTH_BYTES + length);
+    }
+
+    /** Returns the output buffer with room for more bytes; null if they cannot be charged. */
+    private @Nullable ByteBuf outputFor(int bytes) {
+        ByteBuf buffer = out;
+        if (buffer != null && buffer.writableBytes() >= bytes) {
+            return buffer;
+        }
+        int before = buffer == null ? 0 : buffer.capacity();
+        int needed = (buffer == null ? 0 : buffer.writerIndex()) + bytes;
+        int growth = Math.clamp(before, INITIAL_OUT_BYTES, MAX_OUT_GROWTH_BYTES);
+        int capacity = Math.max(needed, before + growth);
+        if (!memory.hold(capacity - before)) {
+            return null;
+        }
+        out = buffer == null ? channel().alloc().directBuffer(capacity) : buffer.capacity(capacity);
+        return out;
     }
 
     /** Sends the queued frames. */
@@ -254,8 +305,8 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         ByteBuf buffer = out;
         if (buffer != null) {
             out = null;
-            int length = buffer.readableBytes();
-            var _ = channel().writeAndFlush(buffer).addListener(_ -> buffers.addOutBytes(-length));
+            int bytes = buffer.capacity();
+            var _ = channel().writeAndFlush(buffer).addListener(_ -> memory.release(bytes));
         }
     }
 
@@ -264,6 +315,11 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         var pending = channel().unsafe().outboundBuffer();
         long flushed = pending == null ? 0 : pending.totalPendingWriteBytes();
         return flushed + (out == null ? 0 : out.readableBytes());
+    }
+
+    /** Returns whether output is dropped. */
+    public boolean isClosed() {
+        return isClosed;
     }
 
     /** Returns whether the peer reads fast enough: few bytes are waiting for the socket. */

@@ -1,10 +1,16 @@
 package io.neurocache.raft.transport;
 
-import io.neurocache.base.Check;
+import io.netty.channel.Channel;
+import io.neurocache.base.Budget;
+import java.net.InetSocketAddress;
 
 /**
- * Resources that all connections of an event loop share: a buffer for splitting input, and counts
- * of buffered bytes, which limit the total memory of many connections.
+ * Resources that all connections of an event loop share: a buffer for splitting input, and the
+ * memory for clients. When that is short, the address that holds most loses a connection.
+ * Connections of members are not charged, and so never lose.
+ *
+ * <p>A quarter of the memory is for {@link PendingHandshakes}, so that strangers cannot displace
+ * clients that are authenticated.
  *
  * <p>Event loop only.
  */
@@ -12,24 +18,32 @@ public final class LoopBuffers {
     /** The initial size of the input buffer, which equals the size of Netty's largest reads. */
     static final int READ_BYTES = 64 << 10;
 
-    private static final long MAX_PARTIAL_BYTES = 256L << 20;
-    private static final long MAX_OUT_BYTES = 256L << 20;
+    /** Each connection is charged at least its part of the memory, to limit the open files. */
+    private static final int MAX_CONNECTIONS = 12_000;
 
-    /** Incomplete frames may use at most this fraction of the heap. */
-    private static final int PARTIAL_HEAP_DIVISOR = 4;
+    private static final int HANDSHAKES_DIVISOR = 4;
 
-    private final long maxPartialBytes;
+    /** With less than this part of the memory left, clients wait for their replies. */
+    private static final int RESERVE_DIVISOR = 8;
+
+    private final long handshakeBytes;
+    private final long clientBytes;
+    private final Budget budget;
     private byte[] array = new byte[READ_BYTES];
-    private long partialBytes;
-    private long outBytes;
+    private long requestBytes;
 
-    /** Creates empty buffers. */
-    public LoopBuffers() {
-        this(Math.min(MAX_PARTIAL_BYTES, Runtime.getRuntime().maxMemory() / PARTIAL_HEAP_DIVISOR));
+    /** Creates empty buffers, with so many bytes for all that clients make a server hold. */
+    public LoopBuffers(long memoryBytes) {
+        this.handshakeBytes = memoryBytes / HANDSHAKES_DIVISOR;
+        this.clientBytes = memoryBytes - handshakeBytes;
+        this.budget = new Budget(clientBytes);
     }
 
-    LoopBuffers(long maxPartialBytes) {
-        this.maxPartialBytes = maxPartialBytes;
+    /** Returns whose share a connection uses. */
+    static Object clientOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                ? Budget.clientOf(remote.getAddress())
+                : String.valueOf(channel.remoteAddress());
     }
 
     byte[] ofLength(int length) {
@@ -39,35 +53,31 @@ public final class LoopBuffers {
         return array;
     }
 
-    /** Returns whether the limit allows this many more bytes of incomplete frames. */
-    boolean canKeepPartial(long more) {
-        return partialBytes + more <= maxPartialBytes;
+    Budget budget() {
+        return budget;
     }
 
-    /** Changes the number of bytes in incomplete frames. */
-    void addPartialBytes(long change) {
-        partialBytes += change;
-        Check.invariant(partialBytes >= 0, "negative size of incomplete frames", partialBytes);
+    long handshakeBytes() {
+        return handshakeBytes;
     }
 
-    /** Changes the number of bytes that were queued or flushed and that no socket has accepted. */
-    void addOutBytes(long change) {
-        outBytes += change;
-        Check.invariant(outBytes >= 0, "negative size of pending output", outBytes);
+    long minConnectionBytes() {
+        return clientBytes / MAX_CONNECTIONS;
     }
 
-    /** Returns the number of bytes in incomplete frames. */
-    public long partialBytes() {
-        return partialBytes;
+    boolean isShort() {
+        return budget.available() < clientBytes / RESERVE_DIVISOR;
     }
 
-    /** Returns the number of bytes that are waiting to be sent. */
-    public long outBytes() {
-        return outBytes;
+    /**
+     * Returns whether there is room for another request in flight. Requests outlive a connection
+     * that is closed, and its account, so they have a sum of their own.
+     */
+    boolean fitsRequest(long bytes) {
+        return requestBytes + bytes <= clientBytes;
     }
 
-    /** Returns whether too much output is pending to produce long replies. */
-    public boolean isOutFull() {
-        return outBytes > MAX_OUT_BYTES;
+    void addRequestBytes(long change) {
+        requestBytes += change;
     }
 }

@@ -2,78 +2,83 @@ package io.neurocache.raft.transport;
 
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
-import io.neurocache.base.Check;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.neurocache.base.Budget;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections that are not authenticated yet. Limits their number and the duration of handshakes.
+ * Connections that are not authenticated yet. Limits their memory, their number and the duration of
+ * handshakes.
  *
- * <p>Above the limit, the oldest one is closed. A handshake needs only two round trips, so the
- * oldest connection is the one most likely to be idle on purpose. Event loop only.
+ * <p>At the limit, the address with most of them loses its oldest one. A handshake needs only two
+ * round trips, so that is the one most likely to be idle on purpose. Event loop only.
  */
 public final class PendingHandshakes {
     private static final Logger log = LoggerFactory.getLogger(PendingHandshakes.class);
 
-    /** The daemon's limit for connections. */
+    /** The limit for connections, however much memory there is. */
     public static final int MAX_CONNECTIONS = 512;
 
-    /** The daemon's limit for the duration of a handshake. */
+    /** The limit for the duration of a handshake. */
     public static final long HANDSHAKE_MILLIS = 5_000;
 
-    private final int maxConnections;
-    private final long handshakeMillis;
-    private final Deque<Channel> waiting = new ArrayDeque<>();
+    private final Budget budget;
+    private final long minBytes;
+    private final Map<Channel, Budget.Account> waiting = new HashMap<>();
 
-    /** Creates an instance with the daemon's limits. */
-    public PendingHandshakes() {
-        this(MAX_CONNECTIONS, HANDSHAKE_MILLIS);
+    PendingHandshakes(long maxBytes) {
+        this.budget = new Budget(maxBytes);
+        this.minBytes = maxBytes / MAX_CONNECTIONS;
     }
 
-    /** Creates an instance with other limits. */
-    public PendingHandshakes(int maxConnections, long handshakeMillis) {
-        Check.argument(maxConnections >= 1, "maxConnections must be at least 1");
-        Check.argument(handshakeMillis >= 1, "handshakeMillis must be at least 1");
-        this.maxConnections = maxConnections;
-        this.handshakeMillis = handshakeMillis;
-    }
-
-    /** Adds a connection, which is closed if its handshake takes too long. */
-    void add(Channel channel) {
-        if (waiting.size() >= maxConnections) {
-            Channel oldest = waiting.removeFirst();
-            log.debug("{} closed: too many pending handshakes", oldest.remoteAddress());
-            var _ = oldest.close();
+    /**
+     * Adds a connection, which is closed if its handshake takes too long.
+     *
+     * @param bytes what its handshake may hold
+     */
+    void add(Channel channel, long bytes) {
+        Runnable displace = () -> close(channel, "too many pending handshakes");
+        Budget.Account account = budget.open(LoopBuffers.clientOf(channel), displace);
+        waiting.put(channel, account);
+        if (!account.charge(Math.max(bytes, minBytes))) {
+            displace.run();
+            return;
         }
-        waiting.addLast(channel);
         Future<?> timeout =
                 channel.eventLoop()
-                        .schedule(() -> timeOut(channel), handshakeMillis, TimeUnit.MILLISECONDS);
+                        .schedule(
+                                () -> close(channel, "handshake timed out"),
+                                HANDSHAKE_MILLIS,
+                                TimeUnit.MILLISECONDS);
         var _ =
                 channel.closeFuture()
                         .addListener(_ -> {
                             timeout.cancel(false);
-                            waiting.remove(channel);
+                            completed(channel);
                         });
     }
 
-    private void timeOut(Channel channel) {
-        if (waiting.remove(channel)) {
-            log.debug("{} closed: handshake timed out", channel.remoteAddress());
+    private void close(Channel channel, String reason) {
+        if (waiting.containsKey(channel)) {
+            completed(channel);
+            log.debug("{} closed: {}", channel.remoteAddress(), reason);
             var _ = channel.close();
         }
     }
 
-    /** Removes a connection whose handshake succeeded. */
+    /** Removes a connection whose handshake has ended. */
     void completed(Channel channel) {
-        waiting.remove(channel);
+        Budget.Account account = waiting.remove(channel);
+        if (account != null) {
+            account.close();
+        }
     }
 
     /** Returns the number of connections that are not authenticated yet. */
-    public int size() {
+    int size() {
         return waiting.size();
     }
 }

@@ -25,6 +25,18 @@ import javax.net.ssl.SSLEngine;
 public final class PortPipelines {
     private static final int KEEP_ALIVE_SECONDS = 15;
 
+    /** A connection with its handlers. */
+    private static final int CONNECTION_BYTES = 2 << 10;
+
+    /** The same with an engine and an incomplete record. */
+    private static final int TLS_CONNECTION_BYTES = 24 << 10;
+
+    /** A connection and the frames of the secret's handshake. */
+    private static final int HANDSHAKE_BYTES = 6 << 10;
+
+    /** The JDK also collects a message of up to 32 KiB. */
+    private static final int TLS_HANDSHAKE_BYTES = TLS_CONNECTION_BYTES + (32 << 10);
+
     private final Supplier<PortSecurity> security;
     private final LoopBuffers buffers;
     private final PendingHandshakes incoming;
@@ -35,18 +47,14 @@ public final class PortPipelines {
      * Creates pipelines for an event loop.
      *
      * @param security read again for each connection
-     * @param incoming limits pending handshakes of incoming connections
      * @param handshakes runs the cryptography of TLS handshakes
      */
     public PortPipelines(
-            Supplier<PortSecurity> security,
-            LoopBuffers buffers,
-            PendingHandshakes incoming,
-            Executor handshakes) {
+            Supplier<PortSecurity> security, LoopBuffers buffers, Executor handshakes) {
         this.security = security;
         this.buffers = buffers;
-        this.incoming = incoming;
-        this.outgoing = new PendingHandshakes();
+        this.incoming = new PendingHandshakes(buffers.handshakeBytes());
+        this.outgoing = new PendingHandshakes(buffers.handshakeBytes());
         this.handshakes = handshakes;
     }
 
@@ -57,7 +65,7 @@ public final class PortPipelines {
         ClusterTls tls = required.tls();
         SharedSecret secret = required.secret();
         if (!required.isNone()) {
-            incoming.add(channel);
+            incoming.add(channel, tls == null ? HANDSHAKE_BYTES : TLS_HANDSHAKE_BYTES);
         }
         Runnable onOpen = () -> incoming.completed(channel);
         if (tls != null) {
@@ -85,7 +93,7 @@ public final class PortPipelines {
         ClusterTls tls = required.tls();
         SharedSecret secret = required.secret();
         if (!required.isNone()) {
-            outgoing.add(channel);
+            outgoing.add(channel, HANDSHAKE_BYTES);
         }
         Runnable onOpen = () -> outgoing.completed(channel);
         if (tls != null) {
@@ -108,6 +116,13 @@ public final class PortPipelines {
         SslHandler handler = new SslHandler(engine, handshakes);
         handler.setHandshakeTimeoutMillis(PendingHandshakes.HANDSHAKE_MILLIS);
         pipeline.addLast(handler, gate);
+    }
+
+    /** Returns the memory of an idle connection. */
+    static int bytesOf(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) == null
+                ? CONNECTION_BYTES
+                : TLS_CONNECTION_BYTES;
     }
 
     /** Returns whether the peer may be a server by its certificate; always true without TLS. */

@@ -17,7 +17,6 @@ import io.neurocache.raft.store.StorageListener;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.transport.PeerLink;
-import io.neurocache.raft.transport.PendingHandshakes;
 import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
@@ -79,14 +78,14 @@ final class Shell implements StorageListener, AutoCloseable {
                         TICK,
                         1L << 30,
                         Duration.ofDays(1),
-                        10,
+                        32 << 20,
                         PortSecurity.NONE);
         driver = driver(config);
     }
 
     private Driver driver(RaftServerConfig config) throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
-        LoopBuffers buffers = new LoopBuffers();
+        LoopBuffers buffers = new LoopBuffers(config.memoryBytes());
         RaftNode node =
                 new RaftNode(
                         1,
@@ -100,11 +99,7 @@ final class Shell implements StorageListener, AutoCloseable {
                         config,
                         new Bootstrap(),
                         channel.eventLoop(),
-                        new PortPipelines(
-                                () -> PortSecurity.NONE,
-                                buffers,
-                                new PendingHandshakes(),
-                                Runnable::run),
+                        new PortPipelines(() -> PortSecurity.NONE, buffers, Runnable::run),
                         random,
                         Runnable::run,
                         new NoPeers(),
@@ -130,7 +125,6 @@ final class Shell implements StorageListener, AutoCloseable {
                 machine,
                 peers,
                 snapshots,
-                buffers,
                 _ -> new Failures(failures));
     }
 

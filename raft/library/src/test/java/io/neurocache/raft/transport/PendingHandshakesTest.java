@@ -5,17 +5,31 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The limits for connections that are not authenticated yet. */
 class PendingHandshakesTest {
-    private final PendingHandshakes pendingHandshakes = new PendingHandshakes(2, 5_000);
+    private static final int BYTES = 1000;
+
+    private final PendingHandshakes pendingHandshakes = new PendingHandshakes(2 * BYTES);
 
     private EmbeddedChannel begun() {
-        EmbeddedChannel channel = new EmbeddedChannel();
+        return begun("192.0.2.1");
+    }
+
+    private EmbeddedChannel begun(String address) {
+        EmbeddedChannel channel =
+                new EmbeddedChannel() {
+                    @Override
+                    protected SocketAddress remoteAddress0() {
+                        return new InetSocketAddress(address, 1);
+                    }
+                };
         channel.freezeTime();
-        pendingHandshakes.add(channel);
+        pendingHandshakes.add(channel, BYTES);
         return channel;
     }
 
@@ -33,6 +47,15 @@ class PendingHandshakesTest {
         assertFalse(first.isOpen());
         assertTrue(second.isOpen() && third.isOpen());
         assertEquals(2, pendingHandshakes.size());
+    }
+
+    @Test
+    void anAddressWithManyHandshakesDisplacesOnlyItsOwn() {
+        EmbeddedChannel other = begun("192.0.2.2");
+        for (int i = 0; i < 10; i++) {
+            begun();
+        }
+        assertTrue(other.isOpen());
     }
 
     @Test

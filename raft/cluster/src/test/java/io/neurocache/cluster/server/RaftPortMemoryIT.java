@@ -1,0 +1,146 @@
+package io.neurocache.cluster.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.Frames;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The memory that clients of the Raft port share, which is 32 MiB here. */
+@Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+class RaftPortMemoryIT {
+    private static final int MIB = 1 << 20;
+
+    @TempDir Path directory;
+    private final List<Socket> hostile = new ArrayList<>();
+    private Servers servers;
+
+    @BeforeEach
+    void start() throws IOException {
+        servers = Servers.started(directory, 1);
+        servers.leader();
+        servers.put("big", "x".repeat(MIB));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (Socket socket : hostile) {
+            socket.close();
+        }
+        servers.close();
+    }
+
+    /** Sends bytes from another address. Returns false if the server closed the connection. */
+    private boolean attack(byte[] bytes) throws IOException {
+        InetAddress from = InetAddress.ofLiteral("127.0.0.2");
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), servers.port(1), from, 0);
+        hostile.add(socket);
+        try {
+            socket.getOutputStream().write(bytes);
+            return true;
+        } catch (SocketException closed) {
+            return false;
+        }
+    }
+
+    /** Returns a request that white space brings to a size. */
+    private static byte[] padded(int bytes) {
+        String start = "{\"id\":1,\"op\":\"get\",\"key\":\"big\"";
+        return Client.frame(start + " ".repeat(bytes - start.length() - 1) + "}");
+    }
+
+    @Test
+    void incompleteFramesOfOneAddressDoNotDisplaceThoseOfAnother() throws IOException {
+        byte[] request = padded(4 * MIB);
+        byte[] incomplete = Arrays.copyOf(padded(2 * MIB), 2 * MIB);
+        try (Client client = servers.client(1)) {
+            client.sendRaw(Arrays.copyOf(request, 3 * MIB));
+            for (int i = 0; i < 40; i++) {
+                attack(incomplete);
+            }
+            client.sendRaw(Arrays.copyOfRange(request, 3 * MIB, request.length));
+            assertInstanceOf(Reply.Found.class, client.receiveFrame().reply());
+        }
+        assertTrue(served(new byte[] {' ', ' ', ' ', '}'}) < hostile.size(), "all were kept");
+    }
+
+    /** Completes the frames of the other address, and returns how many get their value. */
+    private int served(byte[] rest) throws IOException {
+        int served = 0;
+        for (Socket socket : hostile) {
+            try {
+                socket.getOutputStream().write(rest);
+                byte[] length = socket.getInputStream().readNBytes(Frames.LENGTH_BYTES);
+                served += length.length > 0 && ByteBuffer.wrap(length).getInt() > MIB ? 1 : 0;
+            } catch (SocketException closed) {
+                // It has lost.
+            }
+            socket.close();
+        }
+        return served;
+    }
+
+    @Test
+    void repliesThatOneAddressNeverReadsDoNotDisplaceThoseOfAnother() throws IOException {
+        byte[] one = padded(64);
+        ByteBuffer many = ByteBuffer.allocate(200 * one.length);
+        while (many.hasRemaining()) {
+            many.put(one);
+        }
+        try (Client client = servers.client(1)) {
+            for (int i = 0; i < 30; i++) {
+                assertTrue(attack(many.array()));
+                assertInstanceOf(Reply.Found.class, client.get("big"));
+            }
+        }
+    }
+
+    @Test
+    void aClientThatAsksForTooMuchAtOnceKeepsItsConnection() throws IOException {
+        try (Client client = servers.client(1)) {
+            for (int id = 1; id <= 100; id++) {
+                client.send(
+                        new KvRequest.Get(id, ByteString.utf8("big"), Consistency.LINEARIZABLE));
+            }
+            for (int id = 1; id <= 100; id++) {
+                if (client.receiveFrame().reply() instanceof Reply.Failed failed) {
+                    assertEquals(ErrorCode.OVERLOADED, failed.code());
+                }
+            }
+            assertInstanceOf(Reply.Found.class, client.get("big"));
+        }
+    }
+
+    @Test
+    void theLargestFrameFitsAgainAndAgain() throws IOException {
+        byte[] request = padded(Frames.MAX_BYTES);
+        try (Client client = servers.client(1)) {
+            for (int i = 0; i < 3; i++) {
+                client.sendRaw(request);
+                assertInstanceOf(Reply.Found.class, client.receiveFrame().reply());
+            }
+        }
+    }
+}
