@@ -151,7 +151,7 @@ public final class Glob {
 
     /** Returns whether some server could take a path for one that matches. */
     boolean matchesAnyReading(UrlPath path) {
-        if (path.isAmbiguous()) {
+        if (everything || path.isAmbiguous()) {
             return true;
         }
         List<String> readings = path.readings();

@@ -151,16 +151,22 @@ public final class Rule {
      * @param host normalized; empty for an object under /cache/
      */
     Match match(String host, UrlPath path, RequestHead request) {
-        Match ofPath;
-        if (pattern.matches(path.literal())) {
-            ofPath = !opens || pattern.matchesEveryReading(path) ? Match.CERTAIN : Match.LITERAL;
-        } else if (restricts && pattern.matchesAnyReading(path)) {
-            ofPath = Match.POSSIBLE;
-        } else {
+        Match ofPath = matchPath(path);
+        if (ofPath == Match.NONE) {
             return Match.NONE;
         }
         Match match = ofPath.and(conditions.match(host, request));
         return match == Match.POSSIBLE && !restricts ? Match.NONE : match;
+    }
+
+    private Match matchPath(UrlPath path) {
+        boolean isPossible = restricts && pattern.matchesAnyReading(path);
+        // Without escapes, the loose match includes the literal one. That saves most hits a pass.
+        boolean isExcluded = restricts && !isPossible && path.target().indexOf('%') < 0;
+        if (isExcluded || !pattern.matches(path.literal())) {
+            return isPossible ? Match.POSSIBLE : Match.NONE;
+        }
+        return !opens || pattern.matchesEveryReading(path) ? Match.CERTAIN : Match.LITERAL;
     }
 
     /** Returns whether it surely matches every request that another rule matches. */

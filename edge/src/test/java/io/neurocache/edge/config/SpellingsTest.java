@@ -66,6 +66,7 @@ final class SpellingsTest {
                     /login/            | /login                       | POSSIBLE
                     /café              | /CAF%C3%89                   | POSSIBLE
                     /key               | /%E2%84%AAey                 | POSSIBLE
+                    /[!a-zA-Z]ey       | /%E2%84%AAey                 | CERTAIN
                     /*/settings        | /a%2Fb/settings              | POSSIBLE
                     **/xmlrpc.php      | /blog/xmlrpc.php/x.css       | POSSIBLE
                     *.config           | /web.config::$DATA           | POSSIBLE
