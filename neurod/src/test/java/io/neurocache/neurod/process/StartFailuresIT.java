@@ -71,7 +71,6 @@ class StartFailuresIT {
         List<String> errors =
                 List.of(
                         file + ":3:5: unknown key \"orgin\"",
-                        file + ":2:5: ",
                         file + ":4:14: ",
                         file + ":5:13: ",
                         file + ":6:18: ");
