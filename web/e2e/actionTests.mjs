@@ -124,3 +124,17 @@ test("action: the picture to share has no names of hosts unless they are added",
     const png = readFileSync(await download.path());
     assertEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [2400, 1260], "its size");
 });
+
+test("action: a URL with a hidden secret is purged by its prefix", { fixture: "short" }, async ({
+    page,
+    server,
+}) => {
+    const prefix = "https://example.com/a?token=";
+    await open(page, server, `/cache/key/${encodeURIComponent(`${prefix}REDACTED`)}`);
+    await page.getByRole("button", { name: "Purge…" }).click();
+    assertEqual(await page.getByRole("button", { name: "Prefetch…" }).count(), 0, "prefetches");
+    await page.getByLabel(/Type/).fill(prefix);
+    await page.locator("dialog").getByRole("button", { name: "Purge", exact: true }).click();
+    await page.waitForSelector("text=Done.");
+    assertEqual(JSON.parse(server.calls.at(-1).body), { prefix }, "the request");
+});

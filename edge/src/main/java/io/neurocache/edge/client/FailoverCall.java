@@ -112,8 +112,8 @@ final class FailoverCall implements OriginCall {
         this.caller = caller;
         List<OriginAddress> ordered =
                 caller.login() == null
-                        ? pool.balancer().order(group, head)
-                        : pool.balancer().orderForLogin(group, head);
+                        ? pool.balancer().order(group, head, caller)
+                        : pool.balancer().orderForLogin(group, caller);
         this.addresses = pool.health().order(ordered).iterator();
         this.address = addresses.next();
     }

@@ -37,7 +37,7 @@ final class LoadBalancer {
     }
 
     /** Returns the addresses in the order to try them, whether or not they are healthy. */
-    List<OriginAddress> order(OriginGroup group, RequestHead head) {
+    List<OriginAddress> order(OriginGroup group, RequestHead head, Caller caller) {
         List<OriginAddress> addresses = group.addresses();
         OriginRules rules = group.rules();
         if (addresses.size() == 1) {
@@ -47,15 +47,15 @@ final class LoadBalancer {
             case FIRST -> addresses;
             case LEAST_REQUESTS -> byLoad(addresses, rules.weights());
             case URL -> byHash(addresses, rules.weights(), head.target());
-            case CLIENT -> byHash(addresses, rules.weights(), client(head));
+            case CLIENT -> byHash(addresses, rules.weights(), caller.client().toString());
         };
     }
 
     /** Returns an order that is the same for all requests of a client. */
-    List<OriginAddress> orderForLogin(OriginGroup group, RequestHead head) {
+    List<OriginAddress> orderForLogin(OriginGroup group, Caller caller) {
         return group.rules().balance() == OriginRules.Balance.FIRST
                 ? group.addresses()
-                : byHash(group.addresses(), group.rules().weights(), client(head));
+                : byHash(group.addresses(), group.rules().weights(), caller.client().toString());
     }
 
     private List<OriginAddress> byLoad(List<OriginAddress> addresses, List<Integer> weights) {
@@ -109,12 +109,5 @@ final class LoadBalancer {
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
         return z ^ (z >>> 31);
-    }
-
-    /** Returns the client's address, which is the first one in the field; empty for a prefetch. */
-    private static String client(RequestHead head) {
-        String addresses = head.fields().first("X-Forwarded-For");
-        int end = addresses == null ? 0 : addresses.indexOf(',');
-        return addresses == null ? "" : end < 0 ? addresses : addresses.substring(0, end);
     }
 }

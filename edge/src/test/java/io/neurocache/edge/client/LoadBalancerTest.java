@@ -35,8 +35,8 @@ class LoadBalancerTest {
     }
 
     private OriginAddress first(OriginGroup group, String target, String client) {
-        Fields fields = Fields.of("X-Forwarded-For", client + ", 10.0.0.1");
-        return balancer.order(group, new RequestHead("GET", "http", "", target, fields)).getFirst();
+        RequestHead head = new RequestHead("GET", "http", "", target, Fields.EMPTY);
+        return balancer.order(group, head, new Caller(client, null)).getFirst();
     }
 
     private Map<OriginAddress, Integer> share(OriginGroup group) {
@@ -54,10 +54,10 @@ class LoadBalancerTest {
         balancer.load(A).start(0);
         balancer.load(B).start(0);
         RequestHead get = OriginRig.get("/");
-        assertEquals(List.of(C, B, A), balancer.order(group, get));
+        assertEquals(List.of(C, B, A), balancer.order(group, get, Caller.EDGE));
         balancer.load(A).end();
         balancer.load(A).end();
-        assertEquals(B, balancer.order(group, get).getLast());
+        assertEquals(B, balancer.order(group, get, Caller.EDGE).getLast());
     }
 
     @Test

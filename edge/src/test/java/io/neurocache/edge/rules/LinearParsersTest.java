@@ -3,16 +3,23 @@ package io.neurocache.edge.rules;
 import static io.neurocache.edge.testing.LinearTime.assertLinear;
 
 import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.config.CookieFilter;
+import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.AcceptEncoding;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.UrlText;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,6 +105,28 @@ class LinearParsersTest {
         parsers.put("targets", text -> check("/" + text, Fields.EMPTY));
         parsers.put("URLs for people", UrlText::of);
         parsers.put("values for people", text -> UrlText.of("?a=" + text));
+        parsers.put("readings of paths", text -> UrlPath.of("/" + text).readings());
+        parsers.put(
+                "credentials",
+                text -> Credentials.find(Fields.of("Cookie", text, "Authorization", text)));
+        parsers.put(
+                "session cookies",
+                text -> SessionCookie.removeFrom(Fields.of("Cookie", text + SessionCookie.PREFIX)));
+        CookieFilter filter = new CookieFilter(List.of(Glob.ofText("*a*b")));
+        parsers.put("cookies that pass", text -> filter.apply(Fields.of("Cookie", text)));
+        for (NamedPattern.Place place : NamedPattern.Place.values()) {
+            NamedPattern condition = new NamedPattern(place, Glob.ofText("a"), Glob.ofText("*a*b"));
+            parsers.put(
+                    "conditions on " + place,
+                    text ->
+                            condition.match(
+                                    new RequestHead(
+                                            "GET",
+                                            "http",
+                                            "",
+                                            "/?" + text,
+                                            Fields.of("A", text, "Cookie", text))));
+        }
         parsers.put("names in purges", text -> CacheKey.canonical("https://" + text));
         parsers.put(
                 "names of scripts", text -> DictionaryRules.pattern("https://example.com/" + text));

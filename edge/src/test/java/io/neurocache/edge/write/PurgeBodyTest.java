@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
+import io.neurocache.edge.testing.LinearTime;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -130,5 +131,24 @@ class PurgeBodyTest {
     @Property(tries = 500)
     void arbitraryBytesAreHandled(@ForAll byte[] body) {
         PurgeBody.read(body);
+    }
+
+    @Test
+    void readingTakesLinearTime() {
+        for (String shape :
+                List.of(
+                        "{\"keys\":[|\"abcdefgh\",|\"a\"]}",
+                        "{\"prefix\":\"|\\u0061\\u0061|\"}",
+                        "{|        |}",
+                        "{\"all\":|11111111|}")) {
+            String[] parts = shape.split("\\|", -1);
+            LinearTime.assertLinear(
+                    shape,
+                    996,
+                    count ->
+                            (parts[0] + parts[1].repeat(count) + parts[2])
+                                    .getBytes(StandardCharsets.US_ASCII),
+                    PurgeBody::read);
+        }
     }
 }
