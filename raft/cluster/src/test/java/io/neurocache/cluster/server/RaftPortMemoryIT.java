@@ -1,15 +1,18 @@
 package io.neurocache.cluster.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -57,6 +60,10 @@ class RaftPortMemoryIT {
         InetAddress from = InetAddress.ofLiteral("127.0.0.2");
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), servers.port(1), from, 0);
         hostile.add(socket);
+        return send(socket, bytes);
+    }
+
+    private static boolean send(Socket socket, byte[] bytes) throws IOException {
         try {
             socket.getOutputStream().write(bytes);
             return true;
@@ -130,6 +137,43 @@ class RaftPortMemoryIT {
                 }
             }
             assertInstanceOf(Reply.Found.class, client.get("big"));
+        }
+    }
+
+    @Test
+    void aMemberNeverLosesButOtherServersDo() throws IOException {
+        try (Client client = servers.client(1)) {
+            var add = new MemberRequest.AddMember(1, 2, "localhost:1", "localhost:1", true);
+            assertInstanceOf(Reply.Done.class, client.call(add));
+        }
+        try (Client member = servers.client(1);
+                Client stranger = servers.client(1)) {
+            assertTrue(greets(member, 2, 0));
+            assertTrue(greets(stranger, 3, 0));
+            byte[] incomplete = Arrays.copyOf(padded(MIB), MIB / 2);
+            for (int i = 0; i < 60; i++) {
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), servers.port(1));
+                hostile.add(socket);
+                send(socket, incomplete);
+            }
+            assertTrue(greets(member, 2, 15 * MIB));
+            assertFalse(greets(stranger, 3, 15 * MIB));
+        }
+    }
+
+    /** Returns whether the server accepts the hello of another one, with so much white space. */
+    private static boolean greets(Client from, int id, int padding) throws IOException {
+        String hello =
+                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":%d,\"to\":1,%s\"directory\":3}";
+        try {
+            from.sendRaw(Client.frame(hello.formatted(Servers.CLUSTER, id, " ".repeat(padding))));
+            String frame = from.receiveText();
+            while (frame.startsWith("{\"rpc\"") && !frame.contains("\"Hello\"")) {
+                frame = from.receiveText();
+            }
+            return frame.contains("\"Hello\"");
+        } catch (SocketException | EOFException closed) {
+            return false;
         }
     }
 

@@ -80,6 +80,11 @@ public final class PortConnection implements FrameReceiver {
     private void peerFrame(byte[] bytes, int offset, int length) {
         try {
             peerFrame(PeerReader.read(bytes, offset, length));
+            // Any client can say hello with an id of its choice. And a server may become a member
+            // later.
+            if (isPeer() && driver.node().configuration().contains(peer)) {
+                memory().exempt();
+            }
         } catch (WireException e) {
             rejectPeer(e.code(), e.getMessage());
         }
@@ -93,7 +98,6 @@ public final class PortConnection implements FrameReceiver {
                                 ? driver.connections().rejectionOf(hello)
                                 : "its certificate is for clients only (no serverAuth)";
                 if (rejection.isEmpty()) {
-                    memory().exempt();
                     peer = hello.from();
                     directoryId = hello.directoryId();
                     write(driver.connections().helloFor(hello));
