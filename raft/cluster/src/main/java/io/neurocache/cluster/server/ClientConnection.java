@@ -32,7 +32,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
     private static final int REQUEST_BYTES = 384;
 
     /** What a connection may have in flight while memory is short. */
-    private static final int SHORT_BYTES = 8 << 10;
+    private static final int SHORT_BYTES = 2 << 10;
 
     private static final String TOO_MANY_REQUESTS = "too many requests are in flight";
 

@@ -164,9 +164,10 @@ class RaftPortMemoryIT {
     /** Returns whether the server accepts the hello of another one, with so much white space. */
     private static boolean greets(Client from, int id, int padding) throws IOException {
         String hello =
-                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":%d,\"to\":1,%s\"directory\":3}";
+                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":%d,\"to\":1,%s\"directory\":3}"
+                        .formatted(Servers.CLUSTER, id, " ".repeat(padding));
         try {
-            from.sendRaw(Client.frame(hello.formatted(Servers.CLUSTER, id, " ".repeat(padding))));
+            from.sendRaw(Client.frame(hello));
             String frame = from.receiveText();
             while (frame.startsWith("{\"rpc\"") && !frame.contains("\"Hello\"")) {
                 frame = from.receiveText();

@@ -59,7 +59,7 @@ public final class ConnectionMemory {
         release(bytes);
     }
 
-    /** Returns whether all clients together have used nearly all of their memory. */
+    /** Returns whether all clients together have used so much memory that they should wait. */
     public boolean isShort() {
         return buffers.isShort();
     }

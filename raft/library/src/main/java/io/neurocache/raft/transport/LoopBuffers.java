@@ -65,8 +65,9 @@ public final class LoopBuffers {
         return clientBytes / MAX_CONNECTIONS;
     }
 
+    /** Requests in flight leave as much as they take, for the frames that wait behind them. */
     boolean isShort() {
-        return budget.available() < clientBytes / RESERVE_DIVISOR;
+        return budget.available() < requestBytes + clientBytes / RESERVE_DIVISOR;
     }
 
     /**
