@@ -146,6 +146,7 @@ public final class AccessControl {
         if (granted == null) {
             boolean isMisdirected =
                     (isFromBrowser(request) || isForDashboard(request))
+                            && !hasForeignOrigin(request)
                             && hosts.isShared(request.authority());
             return isMisdirected ? Denial.SHARED_HOST : Denial.UNAUTHORIZED;
         }
