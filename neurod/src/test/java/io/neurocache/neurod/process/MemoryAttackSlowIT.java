@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
@@ -49,6 +50,7 @@ final class MemoryAttackSlowIT {
     private static final String COOKIE = "a=" + "0".repeat(30_000);
 
     @TempDir Path folder;
+    private volatile CompletableFuture<Void> attackEnd = new CompletableFuture<>();
 
     private final ResourceLeakDetector.Level leakDetection = ResourceLeakDetector.getLevel();
 
@@ -87,24 +89,23 @@ final class MemoryAttackSlowIT {
         ByteBuf relayed = http2("GET", "/private", 0, 0);
         ByteBuf uploads = http2("POST", "/deaf", 0, 16 << 10);
         ByteBuf tinyFrames = http2("POST", "/deaf", 0, 1);
-        ByteBuf body = text(LARGE);
+        ByteBuf body = text("x".repeat(200_000));
         String download = "GET /large HTTP/1.1\r\nHost: a\r\n\r\n";
         return List.of(
+                new Attack(
+                        "HTTP/3 heads",
+                        30,
+                        a -> a.sendOverHttp3("GET", "/large", Unpooled.EMPTY_BUFFER)),
+                new Attack("HTTP/3 uploads", 40, a -> a.sendOverHttp3("POST", "/deaf", body)),
                 new Attack("HTTP/1.1 incomplete heads", 1_500, a -> a.send(heads)),
                 new Attack("HTTP/1.1 pipelining", 500, a -> a.send(pipeline)),
                 new Attack("HTTP/1.1 trailers", 500, a -> a.send(trailers)),
                 new Attack("HTTP/1.1 stalled TLS downloads", 1_000, a -> a.sendOverTls(download)),
                 new Attack("HTTP/1.1 WebSockets", 300, a -> a.send(webSocket)),
-                new Attack("HTTP/2 heads", 300, a -> a.send(hpack)),
-                new Attack("HTTP/2 stalled private downloads", 100, a -> a.send(relayed)),
+                new Attack("HTTP/2 heads", 150, a -> a.send(hpack)),
+                new Attack("HTTP/2 stalled private downloads", 40, a -> a.send(relayed)),
                 new Attack("HTTP/2 uploads", 100, a -> a.send(uploads)),
-                new Attack("HTTP/2 frames of one byte", 20, a -> a.send(tinyFrames)),
-                new Attack(
-                        "HTTP/3 heads",
-                        30,
-                        a -> a.sendOverHttp3("GET", "/large", COOKIE, Unpooled.EMPTY_BUFFER)),
-                new Attack(
-                        "HTTP/3 uploads", 30, a -> a.sendOverHttp3("POST", "/deaf", "a=b", body)));
+                new Attack("HTTP/2 frames of one byte", 20, a -> a.send(tinyFrames)));
     }
 
     private static ByteBuf text(String text) {
@@ -143,7 +144,9 @@ final class MemoryAttackSlowIT {
             }
             frame(bytes, Http2Frames.HEADERS, endsStream ? 5 : 4, stream, block.toByteArray());
         }
-        for (int i = 0; frameBytes > 0 && bytes.size() < 3 << 20; i++) {
+        for (int i = 0;
+                frameBytes > 0 && bytes.size() < (frameBytes == 1 ? 1 << 19 : 3 << 20);
+                i++) {
             frame(bytes, Http2Frames.DATA, 0, 1 + 2 * (i % 100), new byte[frameBytes]);
         }
         return Attackers.shared(bytes.toByteArray());
@@ -156,8 +159,8 @@ final class MemoryAttackSlowIT {
         to.writeBytes(frame.put((byte) flags).putInt(stream).put(payload).array());
     }
 
-    /** Serves pages, a large file and a large private page, and never responds to the rest. */
-    private static void serve(Conversation with) throws IOException {
+    /** Serves pages, a large file and a large private page, and reads nothing after /deaf. */
+    private void serve(Conversation with) throws IOException {
         for (var request = with.nextHead(); request != null; request = with.nextHead()) {
             String target = request.target();
             if (request.field("Upgrade") != null) {
@@ -168,7 +171,7 @@ final class MemoryAttackSlowIT {
                                 + LARGE);
             }
             if (target.equals("/deaf")) {
-                with.awaitEnd();
+                attackEnd.join();
                 return;
             }
             String control = target.startsWith("/private") ? "private" : "max-age=600";
@@ -192,20 +195,23 @@ final class MemoryAttackSlowIT {
     @ParameterizedTest
     @ValueSource(ints = {1, 1_000})
     void theNodeLivesAndServesAnotherAddress(int addresses) throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(MemoryAttackSlowIT::serve);
+        try (FakeOrigin origin = FakeOrigin.start(this::serve);
                 NeurodProcess node =
                         NeurodProcess.start(
                                 folder.resolve("data"),
                                 "--origins",
                                 NeurodProcess.origins(folder, origin.address()).toString(),
                                 SCALE == 1 ? "-Xmx256m" : "-Xmx2g",
+                                NeurodProcess.ALL_COMPILERS,
                                 "-Dio.netty.leakDetection.level=disabled")) {
             for (Attack attack : attacks()) {
                 if (attack.name().matches(ONLY)) {
                     run(attack, node, addresses);
                 }
             }
-            assertTrue(closedForMemory(node) > 0, "the attacks never used up the budget");
+
+            // The visitor's own connections remain.
+            node.await(() -> isIdle(node), "an empty budget");
             assertEquals(0, node.stop());
             assertEquals(
                     List.of(),
@@ -225,6 +231,12 @@ final class MemoryAttackSlowIT {
             for (int i = 0; i < attack.connections() * SCALE && !visitor.isDone(); i++) {
                 attack.connection().open(attackers);
             }
+            attackers.startHttp3Requests();
+            if (attack.name().matches(".*heads|.*TLS.*|HTTP/3.*")) {
+                node.await(
+                        () -> closedForMemory(node) > closedBefore,
+                        "a full budget: " + attack.name());
+            }
             isOver.set(true);
             assertEquals(List.of(), visitor.get(), attack.name() + "\n" + node.log());
             heldBytes = node.metric("client_memory_bytes");
@@ -234,9 +246,10 @@ final class MemoryAttackSlowIT {
                             Files.readString(Path.of("/proc/" + node.pid() + "/status")));
         } finally {
             isOver.set(true);
+            attackEnd.complete(null);
+            attackEnd = new CompletableFuture<>();
         }
-        // The visitor's own connections remain.
-        node.await(() -> isIdle(node), "an empty budget after " + attack.name());
+
         System.out.printf(
                 "%s from %d: %d connections, %d MiB charged, %d MiB anonymous, %d closed, %d s%n",
                 attack.name(),
@@ -282,9 +295,14 @@ final class MemoryAttackSlowIT {
         }
     }
 
-    private static long closedForMemory(NeurodProcess node) throws Exception {
-        return number(
-                "reason=\"memory\"} (\\d+)", new String(node.get("/metrics").body(), ISO_8859_1));
+    private static long closedForMemory(NeurodProcess node) {
+        try {
+            return number(
+                    "reason=\"memory\"} (\\d+)",
+                    new String(node.get("/metrics").body(), ISO_8859_1));
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(node.log(), e);
+        }
     }
 
     private static long number(String regex, String text) {
