@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -47,6 +48,9 @@ final class Http2StreamOrder implements Http2FrameReader {
     /** The bytes read since the last part of a request. They may be an incomplete header block. */
     private long undeliveredBytes;
 
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    private int countedIndex;
+
     private @Nullable Tracker tracker;
 
     /**
@@ -65,14 +69,15 @@ final class Http2StreamOrder implements Http2FrameReader {
     }
 
     @Override
-    public void readFrame(ChannelHandlerContext ctx, ByteBuf input, Http2FrameListener listener)
+    public void readFrame(ChannelHandlerContext ctx, ByteBuf frames, Http2FrameListener listener)
             throws Http2Exception {
         Tracker current = tracker;
         if (current == null || !current.forwardsTo(listener)) {
             current = new Tracker(listener);
             tracker = current;
         }
-        int start = input.readerIndex();
+        input = frames;
+        countedIndex = input.readerIndex();
         try {
             reader.readFrame(ctx, input, current);
         } catch (StreamException e) {
@@ -81,7 +86,8 @@ final class Http2StreamOrder implements Http2FrameReader {
             }
             throw e;
         } finally {
-            undeliveredBytes += input.readerIndex() - start;
+            undeliveredBytes += input.readerIndex() - countedIndex;
+            input = Unpooled.EMPTY_BUFFER;
         }
     }
 
@@ -103,7 +109,7 @@ final class Http2StreamOrder implements Http2FrameReader {
     }
 
     private void checkHeaders(int stream, boolean end) throws Http2Exception {
-        undeliveredBytes = 0;
+        delivered();
         if (stream > newestStream) {
             newestStream = stream;
             if (!end) {
@@ -123,6 +129,11 @@ final class Http2StreamOrder implements Http2FrameReader {
         if (end) {
             unfinished.remove(stream);
         }
+    }
+
+    private void delivered() {
+        undeliveredBytes = 0;
+        countedIndex = input.readerIndex();
     }
 
     private void remember(int stream) {
@@ -158,7 +169,7 @@ final class Http2StreamOrder implements Http2FrameReader {
         public int onDataRead(
                 ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
                 throws Http2Exception {
-            undeliveredBytes = 0;
+            delivered();
             if (end) {
                 unfinished.remove(stream);
             }
