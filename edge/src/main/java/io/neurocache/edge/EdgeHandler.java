@@ -87,9 +87,23 @@ final class EdgeHandler implements ExchangeHandler {
         this.operations = operations;
     }
 
+    /** Removes a token of this node from requests that need none and may reach an origin. */
     @Override
     public RequestHead received(RequestHead request) {
-        return upstreams.received(request);
+        RequestHead known = upstreams.received(request);
+        return accessControl.hasToken(known) && isForContent(known)
+                ? known.withFields(known.fields().toBuilder().remove("Authorization").build())
+                : known;
+    }
+
+    private boolean isForContent(RequestHead request) {
+        if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
+            return request.isRead();
+        }
+        String path = UrlPath.of(request.target()).literal();
+        return !PurgeMethod.matches(request)
+                && !path.equals("purge")
+                && (!isReserved(path) || routes.get().names(request.authority()));
     }
 
     @Override

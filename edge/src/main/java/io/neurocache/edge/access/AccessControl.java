@@ -171,6 +171,12 @@ public final class AccessControl {
         return browserSessions.start(token == null ? AccessTokens.REVOKED : token, isSecure);
     }
 
+    /** Returns whether a request has a valid token, whatever its scope. */
+    public boolean hasToken(RequestHead request) {
+        @Nullable String secret = bearer(request);
+        return secret != null && tokens.find(secret) != null;
+    }
+
     /** Returns the token that stands for a request, as {@link AccessTokens#find} does. */
     private @Nullable String identify(RequestHead request, BooleanSupplier isOwnUser) {
         // What a browser sends by itself does not show that its user wants this write.

@@ -19,16 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Sessions of browsers that logged in with a token. A session has two secrets. Its cookie alone
  * only opens the files of the dashboard, because a browser sends it to every server on the same
  * host. Everything else also needs its key, which the dashboard keeps in its storage and sends in
- * the field {@value #KEY_FIELD}.
+ * the field {@value SessionCookie#KEY_FIELD}.
  *
  * <p>Keeps at most {@value #MAX_SESSIONS} sessions and drops the oldest first. A session expires
  * after 12 hours, ends when its token is revoked, and does not survive a restart. Safe from any
  * thread.
  */
 public final class BrowserSessions {
-    /** The field with the key of a session, in requests and in the response that starts it. */
-    static final String KEY_FIELD = "NeuroCache-Session";
-
     static final int MAX_SESSIONS = 64;
     private static final Duration MAX_AGE = Duration.ofHours(12);
     private static final int ID_BYTES = 16;
@@ -87,7 +84,11 @@ public final class BrowserSessions {
         synchronized (sessions) {
             sessions.put(id, new Session(token, key, clock.millis() + MAX_AGE.toMillis()));
         }
-        return Fields.of("Set-Cookie", cookie(id, MAX_AGE.toSeconds(), isSecure), KEY_FIELD, key);
+        return Fields.of(
+                "Set-Cookie",
+                cookie(id, MAX_AGE.toSeconds(), isSecure),
+                SessionCookie.KEY_FIELD,
+                key);
     }
 
     /** Ends the session of a request, if it has one. Returns the value of {@code Set-Cookie}. */
@@ -114,7 +115,7 @@ public final class BrowserSessions {
     /** Returns the token that a request's session began with; null without its cookie and key. */
     @Nullable String tokenOf(RequestHead request) {
         Session session = find(request);
-        String key = request.fields().first(KEY_FIELD);
+        String key = request.fields().first(SessionCookie.KEY_FIELD);
         return session != null
                         && key != null
                         && MessageDigest.isEqual(

@@ -10,6 +10,9 @@ public final class SessionCookie {
     /** The start of its name, which is different on each node. */
     public static final String PREFIX = "neurocache-session-";
 
+    /** The field with the key of a session, in requests and in the response that starts it. */
+    public static final String KEY_FIELD = "NeuroCache-Session";
+
     private SessionCookie() {}
 
     /** Returns the fields of a request without the cookies of any node. */

@@ -133,6 +133,7 @@ public final class UpstreamRequestBuilder {
                 SessionCookie.removeFrom(kept).toBuilder()
                         .remove("Host")
                         .remove("Expect")
+                        .remove(SessionCookie.KEY_FIELD)
                         .remove("Content-Length")
                         .remove(PeerRequestInfo.NAME)
                         .set("Via", appended(kept, "Via", via));

@@ -9,6 +9,7 @@ import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.testing.EdgeRig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -177,7 +178,7 @@ class AccessControlTest {
     private RequestHead fromDashboard(String... fields) {
         RequestHead request = request("cache.example.com", fields);
         return request.withFields(
-                request.fields().toBuilder().add(BrowserSessions.KEY_FIELD, key).build());
+                request.fields().toBuilder().add(SessionCookie.KEY_FIELD, key).build());
     }
 
     private int read(String... fields) throws UnknownHostException {
@@ -210,7 +211,7 @@ class AccessControlTest {
 
     @Test
     void theCookieAloneOnlyOpensTheFilesOfTheDashboard() throws Exception {
-        Fields stolen = Fields.of("Cookie", cookie(), BrowserSessions.KEY_FIELD, "0".repeat(32));
+        Fields stolen = Fields.of("Cookie", cookie(), SessionCookie.KEY_FIELD, "0".repeat(32));
         InetAddress remote = address("192.0.2.1");
         assertEquals(
                 UNAUTHORIZED,

@@ -33,6 +33,23 @@ class DashboardHostIT {
     }
 
     @Test
+    void noOriginGetsATokenOfTheNodeOrTheKeyOfASession() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            String token = "Authorization: Bearer " + EdgeRig.TOKEN;
+            for (String target : List.of("/cache/a", "/metric")) {
+                assertTrue(
+                        rig.ask("GET", "localhost", target, token, "NeuroCache-Session: k")
+                                .contains(PAGE));
+                assertNull(origin.requests().getLast().field("Authorization"));
+                assertNull(origin.requests().getLast().field("NeuroCache-Session"));
+            }
+            rig.ask("GET", "localhost", "/b", "Authorization: Bearer other");
+            assertEquals("Bearer other", origin.requests().getLast().field("Authorization"));
+        }
+    }
+
+    @Test
     void underTheHostOfTheDashboardOnlyItsOwnScriptGetsContentOfAnOrigin() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
                 EdgeRig rig = EdgeRig.start(folder, origin)) {

@@ -53,7 +53,9 @@ import java.util.function.Function;
 public final class EdgeRig implements AutoCloseable {
     public static final long SLAB_BYTES = 64L << 20;
     private static final ServerCertificate CERTIFICATE = certificate();
-    private static final AccessToken TOKEN = AccessToken.of("a-token-for-the-tests-0123");
+
+    /** The token of the edge. */
+    public static final String TOKEN = "a-token-for-the-tests-0123";
 
     private final Edge edge;
     private final Cluster cluster;
@@ -145,7 +147,7 @@ public final class EdgeRig implements AutoCloseable {
                 new EdgeConfig(
                         HostPort.parse("127.0.0.1:0"),
                         new CertificateSource.Development(folder),
-                        TOKEN,
+                        AccessToken.of(TOKEN),
                         folder,
                         limits);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), slabBytes);
