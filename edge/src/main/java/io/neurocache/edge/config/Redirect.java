@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
 
 /**
  * Where a route sends its clients. Immutable; safe from any thread.
@@ -29,6 +30,6 @@ public record Redirect(int status, UrlChange change) {
 
     @Override
     public String toString() {
-        return change + " " + status;
+        return UrlText.of(change.toString()) + " " + status;
     }
 }

@@ -5,6 +5,7 @@ import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.OriginRules.Balance;
 import io.neurocache.edge.config.Route.WhenPartitioned;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.rules.StorePolicy.SetCookie;
 import java.time.Duration;
@@ -66,7 +67,10 @@ public final class RouteKey<T> {
 
     /** The path for active health checks; empty for none. */
     public static final RouteKey<String> HEALTH =
-            string("health", RouteKey::healthPath).byDefault("").scope(Scope.OWN_ORIGIN);
+            string("health", RouteKey::healthPath)
+                    .byDefault("")
+                    .shownAs(UrlText::of)
+                    .scope(Scope.OWN_ORIGIN);
 
     /** Which origin gets a request. */
     public static final RouteKey<Balance> BALANCE =
@@ -247,7 +251,9 @@ public final class RouteKey<T> {
 
     /** The values of response fields by name; an empty one removes the field. */
     public static final RouteKey<Map<String, String>> HEADERS =
-            map("headers", 100, FieldChanges::checked).addingUp(Match.LITERAL);
+            map("headers", 100, FieldChanges::checked)
+                    .shownAs(RouteKey::withoutCookies)
+                    .addingUp(Match.LITERAL);
 
     /** The same for requests to the origin. {@link Combination} says where the values apply. */
     public static final RouteKey<Map<String, String>> REQUEST_HEADERS =
@@ -488,6 +494,13 @@ public final class RouteKey<T> {
         if (!holds) {
             throw new IllegalArgumentException(message);
         }
+    }
+
+    private static String withoutCookies(Map<String, String> fields) {
+        Map<String, String> shown = new LinkedHashMap<>(fields);
+        shown.replaceAll((name, value) ->
+                name.equalsIgnoreCase("Set-Cookie") && !value.isEmpty() ? "***" : value);
+        return text(shown);
     }
 
     /** Returns a value as origins.yaml would have it. */

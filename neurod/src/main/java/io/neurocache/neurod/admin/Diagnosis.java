@@ -6,6 +6,7 @@ import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.StoredCopy;
 import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.config.TrackingParameters;
@@ -138,7 +139,7 @@ record Diagnosis(
                 "",
                 "Redirected",
                 "The route redirects to "
-                        + redirect.change().to()
+                        + UrlText.of(redirect.change().to())
                         + ", so the origin is not asked.",
                 Change.NOTHING);
     }

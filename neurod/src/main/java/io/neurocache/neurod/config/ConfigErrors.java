@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.http.UrlText;
 import java.util.ArrayList;
 import java.util.List;
 import org.yaml.snakeyaml.error.Mark;
@@ -59,11 +60,11 @@ final class ConfigErrors {
 
     /**
      * Quotes a value for a message. Long values are cut, control characters are replaced, and the
-     * password in a URL is masked.
+     * secrets in a URL are masked.
      */
     static String quoted(String value) {
         StringBuilder shown = new StringBuilder("\"");
-        String harmless = value.replaceAll("//[^/@]*@", "//***@");
+        String harmless = UrlText.of(value).replaceAll("//[^/@]*@", "//***@");
         int end = Math.min(harmless.length(), MAX_SHOWN_CHARS);
         for (int index = 0; index < end; index++) {
             char c = harmless.charAt(index);

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +25,19 @@ import org.yaml.snakeyaml.nodes.Tag;
  * <p>Confined to the thread that reads the configuration.
  */
 final class YamlMapping implements Mapping {
+    /** Keys whose values may be secrets. Errors end up in logs and events, so they omit those. */
+    private static final Set<String> SECRET =
+            Set.of("basic-auth", "request-headers", "header", "cookie", "query");
+
     private final String file;
+    private final String subject;
     private final ConfigErrors configErrors;
     private final Node mapping;
     private final Map<String, Node> values = new LinkedHashMap<>();
     private final Map<String, Node> keys = new LinkedHashMap<>();
 
-    private YamlMapping(String file, ConfigErrors configErrors, Node mapping) {
+    private YamlMapping(String file, ConfigErrors configErrors, Node mapping, String subject) {
+        this.subject = subject;
         this.file = file;
         this.configErrors = configErrors;
         this.mapping = mapping;
@@ -52,10 +59,10 @@ final class YamlMapping implements Mapping {
             configErrors.add(
                     file,
                     node.getStartMark(),
-                    subject + " must be a mapping, not " + describe(node));
+                    subject + " must be a mapping" + instead(subject, node));
             return null;
         }
-        YamlMapping result = new YamlMapping(file, configErrors, node);
+        YamlMapping result = new YamlMapping(file, configErrors, node, subject);
         for (NodeTuple tuple : mappingNode.getValue()) {
             result.take(tuple, known);
         }
@@ -197,7 +204,9 @@ final class YamlMapping implements Mapping {
         if (node instanceof ScalarNode && !node.getTag().equals(Tag.NULL)) {
             return true;
         }
-        addAt(node, key + " must be a single value, not " + describe(node));
+        // Without a space after its colon, "name:secret" is a key.
+        String name = SECRET.contains(subject) ? "each entry of " + subject : key;
+        addAt(node, name + " must be a single value, not " + describe(node));
         return false;
     }
 
@@ -212,7 +221,7 @@ final class YamlMapping implements Mapping {
         }
         boolean other = node instanceof ScalarNode && !node.getTag().equals(Tag.NULL);
         String advice = other ? "; add quotes" : "";
-        addAt(node, key + " must be a string, not " + describe(node) + advice);
+        addAt(node, key + " must be a string" + instead(key, node) + advice);
         return false;
     }
 
@@ -221,13 +230,19 @@ final class YamlMapping implements Mapping {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
-            addAt(node, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
+            boolean isSecret = SECRET.contains(key) || SECRET.contains(subject);
+            String value = isSecret ? "" : " " + ConfigErrors.quoted(text);
+            addAt(node, key + value + ": " + e.getMessage());
             return null;
         }
     }
 
     private void addAt(Node node, String message) {
         configErrors.add(file, node.getStartMark(), message);
+    }
+
+    private static String instead(String key, Node node) {
+        return SECRET.contains(key) ? "" : ", not " + describe(node);
     }
 
     static String describe(Node node) {

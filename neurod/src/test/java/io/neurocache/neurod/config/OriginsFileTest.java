@@ -284,6 +284,24 @@ final class OriginsFileTest {
         assertThrows(ConfigException.class, () -> OriginsFile.read(directory));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "basic-auth: { ann: hunter2 }",
+                "basic-auth: { ann:hunter2 }",
+                "basic-auth: 'ann:hunter2'",
+                "request-headers: { X-Key: ' hunter2' }",
+                "request-headers: 'X-Key: hunter2'",
+                "header: 'X-Key: hunter2'",
+                "health: 'ping?token=hunter2'"
+            })
+    void errorsOmitValuesThatMayBeSecrets(String key) throws Exception {
+        String errors =
+                errors("origins: [{ pattern: '*', origin: 'http://a', " + key + " }]").toString();
+
+        assertTrue(errors.contains(":1:") && !errors.contains("hunter2"), errors);
+    }
+
     @Test
     void masksPasswordsInErrors() throws Exception {
         String error =

@@ -129,6 +129,20 @@ final class RulesAddUpTest {
         assertEquals("secret", route(routes, "/img/a").requestFields().added().first("X-Key"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "health: \"/ping?token=hunter2\"",
+        "redirect: \"/b?token=hunter2 301\"",
+        "headers: { Set-Cookie: pass=hunter2 }"
+    })
+    void rulesAreShownWithoutSecrets(String key) throws Exception {
+        Route.Applied applied =
+                route(site("", "{ path: /a, " + key + " }"), "/a").applied().getFirst();
+        String shown = applied.rule().describe(applied.keys());
+
+        assertTrue(shown.startsWith("/a: ") && !shown.contains("hunter2"), shown);
+    }
+
     @Test
     void anotherSpellingLosesTheFieldsOfTheClientButGetsNoCredential() throws Exception {
         Routes routes = site("", "{ path: '*.css', request-headers: { X-Key: secret } }");
