@@ -142,9 +142,33 @@ public final class UpstreamFields {
         if (lines.isEmpty() || !isShared(name)) {
             return null;
         }
+        if (name.equalsIgnoreCase("Accept-Language")) {
+            return languages(String.join(",", lines));
+        }
         return lines.size() == 1
                 ? lines.getFirst()
                 : Tokens.trim(String.join(name.equalsIgnoreCase("Cookie") ? "; " : ", ", lines));
+    }
+
+    /**
+     * Returns languages as browsers write them: without white space, and in the case of RFC 5646
+     * §2.1.1, as in {@code zh-Hant-TW}. Applications often compare them with that spelling.
+     */
+    private static String languages(String value) {
+        char[] chars = Tokens.lower(value.replace(" ", "").replace("\t", "")).toCharArray();
+        int end;
+        for (int start = 0; start < chars.length; start = end + 1) {
+            end = start;
+            while (end < chars.length && chars[end] >= 'a' && chars[end] <= 'z') {
+                end++;
+            }
+            boolean isSubtag = start > 0 && chars[start - 1] == '-';
+            int capitals = !isSubtag ? 0 : end - start == 2 ? 2 : end - start == 4 ? 1 : 0;
+            for (int at = start; at < start + capitals; at++) {
+                chars[at] = Character.toUpperCase(chars[at]);
+            }
+        }
+        return new String(chars);
     }
 
     /** Returns the accepted codings among those that are stored separately, in a fixed order. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.VariantSet.Addition;
 import io.neurocache.edge.rules.VariantSet.Corrupt;
 import io.neurocache.edge.rules.VariantSet.Valid;
@@ -72,9 +73,23 @@ class Rfc9111VaryTest {
 
     @ParameterizedTest
     @DisplayName("§4.1: values are normalized only if the origin gets the normalized value")
-    @CsvSource({"Accept-Encoding, 'gzip, BR', 'GZIP,br'", "Accept-Encoding, 'zstd, gzip', gzip"})
+    @CsvSource({
+        "Accept-Encoding, 'gzip, BR', 'GZIP,br'",
+        "Accept-Encoding, 'zstd, gzip', gzip",
+        "Accept-Language, 'en, de', 'eN ,De'"
+    })
     void normalization(String name, String stored, String presented) {
         assertTrue(matches(key(name, name, stored), name, presented));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'en-US,en;q=0.9', 'en-US,en;q=0.9'",
+        "'ZH-hant-tw , es-419; Q=0.5', 'zh-Hant-TW,es-419;q=0.5'"
+    })
+    void theOriginGetsLanguagesAsBrowsersWriteThem(String sent, String forwarded) {
+        Fields shared = UpstreamFields.forSharedResponse(Fields.of("Accept-Language", sent));
+        assertEquals(forwarded, shared.first("Accept-Language"));
     }
 
     @Test
@@ -88,7 +103,6 @@ class Rfc9111VaryTest {
         "Foo, a, A",
         "Foo, '1, 2', '1,2'",
         "Origin, https://a.example, 'https://a.example,'",
-        "Accept-Language, 'en, de', 'eN, De'",
         "Foo, '1,2', '2,1'",
         "Foo, '\"a, b\"', '\"a,b\"'",
         "Cookie, 'a=1, b', 'a=1,b'",
