@@ -166,20 +166,19 @@ public final class Edge implements LocalCache, AutoCloseable {
         Check.state(server == null, "the edge is already listening");
         replaceRoutes(routes);
         core.upstreams().replaceKey(certificate.peerKey());
-        ServerOptions options = serverOptions(config.listen().resolve()).withIdentity(certificate);
+        ServerOptions options = serverOptions().withIdentity(certificate);
         server = HttpServer.start(options, threads, core.handler(accessControl, operations));
         certificates = ServerCertificates.of(certificate);
         objects.startSweeper(cluster.activePurges());
     }
 
-    private ServerOptions serverOptions(InetSocketAddress address) {
+    private ServerOptions serverOptions() {
         Limits limits = config.limits();
         ServerLimits defaults = ServerLimits.defaults();
         ServerLimits serverLimits =
                 new ServerLimits(
                         limits.maxHeaderBytes(),
                         limits.maxUriBytes(),
-                        Long.MAX_VALUE,
                         limits.maxConnections() == 0
                                 ? defaults.connections()
                                 : limits.maxConnections(),
@@ -190,7 +189,7 @@ public final class Edge implements LocalCache, AutoCloseable {
                 ServerTimeouts.defaults()
                         .withHeader(limits.headerTimeout())
                         .withIdle(limits.idleTimeout());
-        return ServerOptions.on(address)
+        return ServerOptions.on(config.listen())
                 .withLimits(serverLimits)
                 .withTimeouts(timeouts)
                 .withResponseListener(traffic);
@@ -215,7 +214,7 @@ public final class Edge implements LocalCache, AutoCloseable {
                         listeners,
                         certificates,
                         server(),
-                        serverOptions(config.listen().resolve()).withChallenges(challenges),
+                        serverOptions().withChallenges(challenges),
                         port ->
                                 new SiteHandler(
                                         core::routes, pages, port, challenges, Clock.systemUTC()));

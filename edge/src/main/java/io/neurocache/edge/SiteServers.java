@@ -61,7 +61,7 @@ final class SiteServers implements AutoCloseable {
                             .toList();
             for (Listener listener : sorted) {
                 boolean isHttps = listener.scheme() == Scheme.HTTPS;
-                ServerOptions own = optionsOf(listener, options);
+                ServerOptions own = options.at(listener);
                 HttpServer server =
                         first.startAnother(
                                 isHttps ? own.withCertificates(certificates) : own,
@@ -73,14 +73,6 @@ final class SiteServers implements AutoCloseable {
             servers.close();
             throw failed;
         }
-    }
-
-    private static ServerOptions optionsOf(Listener listener, ServerOptions options) {
-        ServerOptions own =
-                options.at(listener.address().resolve()).withPublicPort(listener.publicPort());
-        ServerOptions proxied =
-                listener.proxies().isEmpty() ? own : own.withProxies(listener.proxies());
-        return listener.http3() ? proxied : proxied.withoutHttp3();
     }
 
     private int httpsPort() {

@@ -40,10 +40,6 @@ final class JsonObject {
         return add(name, new Scalar(Double.isNaN(value) ? "null" : Double.toString(rounded)));
     }
 
-    JsonObject putNull(String name) {
-        return add(name, new Scalar("null"));
-    }
-
     JsonObject put(String name, List<JsonObject> values) {
         return add(name, new Objects(List.copyOf(values)));
     }

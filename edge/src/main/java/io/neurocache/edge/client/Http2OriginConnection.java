@@ -1,6 +1,5 @@
 package io.neurocache.edge.client;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -329,9 +328,6 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     private final class Received extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (message instanceof ByteBuf bytes) {
-                owner.counters().received(bytes.readableBytes());
-            }
             awaitsPing = false;
             silence.progressed();
             ctx.fireChannelRead(message);

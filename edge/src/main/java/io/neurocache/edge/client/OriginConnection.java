@@ -231,7 +231,6 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
      * @return whether to decode them; otherwise the connection is closed
      */
     boolean bytesArrived(ByteBuf bytes) {
-        owner.counters().received(bytes.readableBytes());
         if (!bytes.isReadable()) {
             return true;
         }

@@ -3,6 +3,7 @@ package io.neurocache.edge.client;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of an {@link OriginPool}. Safe from any thread. */
@@ -11,7 +12,6 @@ public final class OriginCounters {
     private final LongAdder holding = new LongAdder();
     private final LongAdder connects = new LongAdder();
     private final LongAdder reuses = new LongAdder();
-    private final LongAdder bytesIn = new LongAdder();
 
     /** Filled in the constructor and never changed, so reads need no lock. */
     private final Map<OriginFailure.Kind, LongAdder> failures;
@@ -44,11 +44,6 @@ public final class OriginCounters {
         return reuses.sum();
     }
 
-    /** Returns the number of bytes received: heads, framing and bodies, without TLS overhead. */
-    public long bytesIn() {
-        return bytesIn.sum();
-    }
-
     /** Returns the number of calls that ended with this failure. */
     public long failures(OriginFailure.Kind kind) {
         return adder(kind).sum();
@@ -70,19 +65,11 @@ public final class OriginCounters {
         reuses.increment();
     }
 
-    void received(int bytes) {
-        bytesIn.add(bytes);
-    }
-
     void failed(OriginFailure.Kind kind) {
         adder(kind).increment();
     }
 
     private LongAdder adder(OriginFailure.Kind kind) {
-        LongAdder adder = failures.get(kind);
-        if (adder == null) {
-            throw new AssertionError("every kind must have a counter");
-        }
-        return adder;
+        return Objects.requireNonNull(failures.get(kind));
     }
 }

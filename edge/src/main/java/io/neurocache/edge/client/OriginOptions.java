@@ -31,11 +31,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
         return new OriginOptions(other, limits, health, authorities);
     }
 
-    /** Returns a copy with other response limits. */
-    public OriginOptions withLimits(Limits other) {
-        return new OriginOptions(pooling, other, health, authorities);
-    }
-
     /** Returns a copy with other health settings. */
     public OriginOptions withHealth(Health other) {
         return new OriginOptions(pooling, limits, other, authorities);

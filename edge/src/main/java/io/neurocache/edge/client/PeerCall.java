@@ -87,7 +87,6 @@ final class PeerCall implements BodylessCall {
             bytes.release();
             return;
         }
-        pool.counters().received(bytes.readableBytes());
         listener.data(bytes);
     }
 
@@ -116,7 +115,6 @@ final class PeerCall implements BodylessCall {
     void attemptFailed(Kind kind, String detail) {
         if (!over) {
             finish();
-            pool.counters().failed();
             listener.failed(new OriginFailure(kind, peer.hostAndPort(), detail));
         }
     }

@@ -4,19 +4,11 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of a {@link PeerPool}. Safe from any thread. */
 public final class PeerCounters {
-    private final LongAdder calls = new LongAdder();
     private final LongAdder connects = new LongAdder();
     private final LongAdder failedConnects = new LongAdder();
     private final LongAdder repeats = new LongAdder();
-    private final LongAdder failures = new LongAdder();
-    private final LongAdder bytesIn = new LongAdder();
 
     PeerCounters() {}
-
-    /** Returns the number of calls. */
-    public long calls() {
-        return calls.sum();
-    }
 
     /** Returns the number of connections opened, including TLS handshakes. */
     public long connects() {
@@ -33,20 +25,6 @@ public final class PeerCounters {
         return repeats.sum();
     }
 
-    /** Returns the number of failed calls. */
-    public long failures() {
-        return failures.sum();
-    }
-
-    /** Returns the number of body bytes received. */
-    public long bytesIn() {
-        return bytesIn.sum();
-    }
-
-    void called() {
-        calls.increment();
-    }
-
     void connected() {
         connects.increment();
     }
@@ -57,13 +35,5 @@ public final class PeerCounters {
 
     void repeated() {
         repeats.increment();
-    }
-
-    void failed() {
-        failures.increment();
-    }
-
-    void received(int bytes) {
-        bytesIn.add(bytes);
     }
 }

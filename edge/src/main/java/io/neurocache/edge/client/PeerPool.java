@@ -90,7 +90,6 @@ public final class PeerPool implements PeerClient, AutoCloseable {
         Check.argument(request.isRead(), "only GET and HEAD can be sent to a peer");
         RequestWriter.check(request, 0);
         PeerCall call = new PeerCall(pool, peer, request, listener);
-        shared.counters.called();
         loop.execute(call::start);
         return call;
     }

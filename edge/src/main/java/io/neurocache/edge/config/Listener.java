@@ -3,7 +3,8 @@ package io.neurocache.edge.config;
 import java.util.List;
 
 /**
- * A public listener of origins.yaml. All of its paths belong to the sites.
+ * A port that serves HTTP: the node's own, or a public one of origins.yaml, all of whose paths
+ * belong to the sites.
  *
  * <p>Immutable; safe from any thread.
  *

@@ -37,29 +37,6 @@ public record OriginGroup(
                 "there must be one weight for each address");
     }
 
-    /** Creates a group whose first healthy address gets all requests. */
-    public OriginGroup(
-            List<OriginAddress> addresses,
-            Duration connectTimeout,
-            Duration responseTimeout,
-            String healthPath) {
-        this(
-                addresses,
-                connectTimeout,
-                responseTimeout,
-                healthPath,
-                OriginRules.DEFAULTS.with(OriginRules.Balance.FIRST));
-    }
-
-    /** Creates a group with default timeouts and without health checks. */
-    public static OriginGroup of(OriginAddress... addresses) {
-        return new OriginGroup(
-                List.of(addresses),
-                RouteKey.CONNECT_TIMEOUT.defaultValue(),
-                RouteKey.RESPONSE_TIMEOUT.defaultValue(),
-                "");
-    }
-
     /** Returns a group with the same timeouts for a single address. */
     public OriginGroup only(OriginAddress address) {
         return new OriginGroup(

@@ -32,17 +32,6 @@ public record OriginRules(
     /** How long clients may wait by default. Enough for the usual long polls. */
     public static final Duration DEFAULT_HEAD_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The defaults. */
-    public static final OriginRules DEFAULTS =
-            new OriginRules(
-                    Balance.LEAST_REQUESTS,
-                    List.of(),
-                    0,
-                    DEFAULT_HEAD_TIMEOUT,
-                    null,
-                    Http2.AUTO,
-                    OriginCost.NONE);
-
     /** Checks the ranges. */
     public OriginRules {
         weights = List.copyOf(weights);
@@ -78,16 +67,6 @@ public record OriginRules(
         ON,
         /** Never. */
         OFF
-    }
-
-    /** Returns a copy with another balance. */
-    public OriginRules with(Balance other) {
-        return new OriginRules(other, weights, maxRequests, headTimeout, s3, http2, cost);
-    }
-
-    /** Returns a copy with another use of HTTP/2. */
-    public OriginRules with(Http2 other) {
-        return new OriginRules(balance, weights, maxRequests, headTimeout, s3, other, cost);
     }
 
     /** Returns the rules for one of the origins, without limits. */

@@ -117,7 +117,6 @@ public final class Route {
     }
 
     private OriginRules newOriginRules() {
-        Boolean http2 = find(RouteKey.HTTP2);
         Duration head = find(RouteKey.HEAD_TIMEOUT);
         OriginCost price = get(RouteKey.PRICE);
         return new OriginRules(
@@ -128,9 +127,7 @@ public final class Route {
                         head == null ? find(RouteKey.RESPONSE_TIMEOUT) : head,
                         OriginRules.DEFAULT_HEAD_TIMEOUT),
                 find(RouteKey.S3),
-                http2 == null
-                        ? OriginRules.Http2.AUTO
-                        : http2 ? OriginRules.Http2.ON : OriginRules.Http2.OFF,
+                get(RouteKey.HTTP2),
                 new OriginCost(price.perGb(), price.perMillionRequests(), find(RouteKey.BUSY)));
     }
 
@@ -267,11 +264,6 @@ public final class Route {
      */
     public boolean mayPrefetch() {
         return get(RouteKey.PREFETCH) && isCached() && redirect() == null && !access.isRestricted();
-    }
-
-    /** Returns which parts of the URL select the stored response. */
-    public KeyNormalizer keyNormalizer() {
-        return keyNormalizer;
     }
 
     /**

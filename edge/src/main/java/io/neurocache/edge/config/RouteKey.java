@@ -3,6 +3,7 @@ package io.neurocache.edge.config;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.OriginRules.Balance;
+import io.neurocache.edge.config.OriginRules.Http2;
 import io.neurocache.edge.config.Route.WhenPartitioned;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
@@ -94,8 +95,11 @@ public final class RouteKey<T> {
                     .byDefault(0)
                     .scope(Scope.OWN_ORIGIN);
 
-    /** Whether to use HTTP/2 always or never. */
-    public static final RouteKey<Boolean> HTTP2 = onOrOff("http2").scope(Scope.OWN_ORIGIN);
+    /** When to use HTTP/2. */
+    public static final RouteKey<Http2> HTTP2 =
+            scalar("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
+                    .byDefault(Http2.AUTO)
+                    .scope(Scope.OWN_ORIGIN);
 
     /** The timeout for connecting. */
     public static final RouteKey<Duration> CONNECT_TIMEOUT =
@@ -330,11 +334,6 @@ public final class RouteKey<T> {
     /** Returns how surely a rule must match for this value to count. */
     Match needs(T value) {
         return needed.apply(value);
-    }
-
-    /** Returns whether the values of all matching rules count, and not only the first. */
-    boolean addsUp() {
-        return addsUp;
     }
 
     /** Returns whether this key in one rule decides what another key would in a later rule. */

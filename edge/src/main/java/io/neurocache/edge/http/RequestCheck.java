@@ -12,10 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestCheck {
 
-    /** The result for a start line with an unsupported version. */
-    public static final Rejected UNSUPPORTED_VERSION =
-            new Rejected(505, "the HTTP version is not supported");
-
     /** The number of field lines that a request may have; above it 431. */
     public static final int MAX_FIELD_LINES = 200;
 

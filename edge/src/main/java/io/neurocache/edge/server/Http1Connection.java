@@ -183,9 +183,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         }
         boolean last = content instanceof LastHttpContent;
         current.body.data(content.content());
-        if (current.body.receivedBytes() > serverContext.limits.bodyBytes()) {
-            rejectBody(413, "the body is too large");
-        } else if (last) {
+        if (last) {
             current.body.end(trailers(((LastHttpContent) content).trailingHeaders()));
             nextIfEnded();
         } else if (current.body.tooMuchToDrop()) {

@@ -28,17 +28,13 @@ final class Http1Framing {
                         parser.fields());
         return switch (RequestCheck.check(received, limits.toRequestLimits())) {
             case RequestCheck.Rejected(int status, String reason) -> new Rejected(status, reason);
-            case RequestCheck.Accepted accepted -> accepted(accepted, version11, limits);
+            case RequestCheck.Accepted accepted -> accepted(accepted, version11);
         };
     }
 
-    private static Http1Message accepted(
-            RequestCheck.Accepted accepted, boolean version11, ServerLimits limits) {
+    private static Http1Message accepted(RequestCheck.Accepted accepted, boolean version11) {
         Fields fields = accepted.head().fields();
         long length = accepted.contentLength();
-        if (length > limits.bodyBytes()) {
-            return new Rejected(413, "the body is too large");
-        }
         String expected = version11 ? fields.combined("Expect") : null;
         if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
             return new Rejected(417, "the expectation is not supported");

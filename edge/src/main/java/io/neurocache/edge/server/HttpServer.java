@@ -14,12 +14,14 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Check;
+import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,8 @@ public final class HttpServer implements AutoCloseable {
         this.serverContext = new ServerContext(options, threads, handler, counters, memory);
         try {
             if (options.certificates() != null) {
-                serverContext.replaceTls(TlsContexts.of(options.certificates(), options.http3()));
+                serverContext.replaceTls(
+                        TlsContexts.of(options.certificates(), options.listener().http3()));
             }
             Bound bound = bind();
             this.tcp = bound.tcp();
@@ -70,7 +73,7 @@ public final class HttpServer implements AutoCloseable {
             throw e;
         }
         if (udp != null) {
-            int port = options.publicPort();
+            int port = options.listener().publicPort();
             serverContext.advertiseHttp3(port == 0 ? address().getPort() : port);
         }
     }
@@ -118,7 +121,7 @@ public final class HttpServer implements AutoCloseable {
                 return new Bound(listener, quic.bind((InetSocketAddress) listener.localAddress()));
             } catch (IOException e) {
                 listener.close().awaitUninterruptibly();
-                if (options.address().getPort() != 0 || attempt == BIND_ATTEMPTS) {
+                if (options.listener().address().port() != 0 || attempt == BIND_ATTEMPTS) {
                     throw e;
                 }
             }
@@ -126,7 +129,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private boolean wantsHttp3() {
-        if (!options.http3() || options.certificates() == null) {
+        if (!options.listener().http3() || options.certificates() == null) {
             return false;
         }
         if (!Quic.isAvailable()) {
@@ -138,6 +141,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private Channel bindTcp() throws IOException {
+        InetSocketAddress address = options.listener().address().resolve();
         ProtocolPipelines protocolPipelines = new ProtocolPipelines(serverContext);
         ServerBootstrap bootstrap = new ServerBootstrap();
         if (threads.epoll()) {
@@ -158,10 +162,10 @@ public final class HttpServer implements AutoCloseable {
                                         accept(channel, protocolPipelines);
                                     }
                                 })
-                        .bind(options.address())
+                        .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new ListenException("TCP", options.address(), bound.cause());
+            throw new ListenException("TCP", address, bound.cause());
         }
         return bound.channel();
     }
@@ -174,7 +178,8 @@ public final class HttpServer implements AutoCloseable {
         }
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addLast(new TcpGuard(serverContext, channel, remote.getAddress()));
-        if (!options.proxies().isEmpty() && !ProxyProtocol.addTo(pipeline, options.proxies())) {
+        List<AddressRange> proxies = options.listener().proxies();
+        if (!proxies.isEmpty() && !ProxyProtocol.addTo(pipeline, proxies)) {
             serverContext.counters.countRejection(RejectReason.NOT_A_PROXY);
             Futures.ignored(channel.close());
             return;
@@ -214,7 +219,7 @@ public final class HttpServer implements AutoCloseable {
     public void replaceCertificates(ServerCertificates certificates) throws IOException {
         Check.argument(
                 serverContext.tls() != null, "a plaintext server has no certificate to replace");
-        serverContext.replaceTls(TlsContexts.of(certificates, options.http3()));
+        serverContext.replaceTls(TlsContexts.of(certificates, options.listener().http3()));
     }
 
     /**

@@ -12,8 +12,6 @@ public enum RejectReason {
     URI_TOO_LONG,
     /** The field section is too large. */
     HEADER_TOO_LARGE,
-    /** The body is too large. */
-    BODY_TOO_LARGE,
     /** The HTTP version, method or expectation is not supported. */
     NOT_SUPPORTED,
     /** A head, body or handshake arrived too slowly, or the client stopped reading. */
@@ -26,7 +24,6 @@ public enum RejectReason {
     static RejectReason of(int status) {
         return switch (status) {
             case 408, 504 -> TOO_SLOW;
-            case 413 -> BODY_TOO_LARGE;
             case 414 -> URI_TOO_LONG;
             case 431 -> HEADER_TOO_LARGE;
             case 417, 501, 505 -> NOT_SUPPORTED;

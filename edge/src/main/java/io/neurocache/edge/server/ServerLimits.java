@@ -8,7 +8,6 @@ import io.neurocache.edge.http.RequestCheck;
  *
  * @param headerBytes maximum size of a request's fields (HTTP/1.1: including the request line); 431
  * @param uriBytes maximum length of a request target; 414
- * @param bodyBytes maximum size of a request body; 413
  * @param connections maximum number of open TCP connections on all listeners together
  * @param streams maximum number of concurrent requests on one HTTP/2 or HTTP/3 connection
  * @param uploadBytesPerSecond minimum rate of a request body that is being received, averaged over
@@ -18,7 +17,6 @@ import io.neurocache.edge.http.RequestCheck;
 public record ServerLimits(
         int headerBytes,
         int uriBytes,
-        long bodyBytes,
         int connections,
         int streams,
         int uploadBytesPerSecond,
@@ -27,7 +25,6 @@ public record ServerLimits(
     public ServerLimits {
         Check.argument(headerBytes >= 1024, "headerBytes must be at least 1024");
         Check.argument(uriBytes >= 64, "uriBytes must be at least 64");
-        Check.argument(bodyBytes >= 0, "bodyBytes must not be negative");
         Check.argument(connections >= 1, "connections must be at least 1");
         Check.argument(streams >= 1, "streams must be at least 1");
         Check.argument(uploadBytesPerSecond >= 0, "uploadBytesPerSecond must not be negative");
@@ -43,48 +40,6 @@ public record ServerLimits(
     public static ServerLimits defaults() {
         long memory = MemoryBudget.forHeap(Runtime.getRuntime().maxMemory());
         int connections = MemoryBudget.connectionsFor(memory);
-        return new ServerLimits(32 << 10, 8 << 10, Long.MAX_VALUE, connections, 100, 500, memory);
-    }
-
-    /** Returns a copy with another limit on request bodies. */
-    public ServerLimits withBodyBytes(long bytes) {
-        return new ServerLimits(
-                headerBytes,
-                uriBytes,
-                bytes,
-                connections,
-                streams,
-                uploadBytesPerSecond,
-                memoryBytes);
-    }
-
-    /** Returns a copy with another limit on connections. */
-    public ServerLimits withConnections(int count) {
-        return new ServerLimits(
-                headerBytes,
-                uriBytes,
-                bodyBytes,
-                count,
-                streams,
-                uploadBytesPerSecond,
-                memoryBytes);
-    }
-
-    /** Returns a copy with another limit on concurrent streams. */
-    public ServerLimits withStreams(int count) {
-        return new ServerLimits(
-                headerBytes,
-                uriBytes,
-                bodyBytes,
-                connections,
-                count,
-                uploadBytesPerSecond,
-                memoryBytes);
-    }
-
-    /** Returns a copy with another minimum upload rate; 0 disables it. */
-    public ServerLimits withUploadBytesPerSecond(int rate) {
-        return new ServerLimits(
-                headerBytes, uriBytes, bodyBytes, connections, streams, rate, memoryBytes);
+        return new ServerLimits(32 << 10, 8 << 10, connections, 100, 500, memory);
     }
 }

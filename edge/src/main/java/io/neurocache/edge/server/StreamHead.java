@@ -63,7 +63,7 @@ final class StreamHead {
                     status == 400
                             ? new Result.Malformed(head.asReceived())
                             : new Result.Rejected(head.asReceived(), status, reason);
-            case RequestCheck.Accepted accepted -> accepted(accepted, limits);
+            case RequestCheck.Accepted accepted -> accepted(accepted);
         };
     }
 
@@ -76,13 +76,10 @@ final class StreamHead {
                 fields.build());
     }
 
-    private static Result accepted(RequestCheck.Accepted accepted, ServerLimits limits) {
+    private static Result accepted(RequestCheck.Accepted accepted) {
         String expected = accepted.head().fields().combined("expect");
         if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
             return new Result.Rejected(accepted.head(), 417, "the expectation is not supported");
-        }
-        if (accepted.contentLength() > limits.bodyBytes()) {
-            return new Result.Rejected(accepted.head(), 413, "the body is too large");
         }
         return new Result.Valid(accepted.head(), accepted.contentLength());
     }

@@ -172,8 +172,6 @@ final class StreamInput {
         current.body.data(data);
         if (announced >= 0 && current.body.receivedBytes() > announced) {
             malformed();
-        } else if (current.body.receivedBytes() > serverContext.limits.bodyBytes()) {
-            rejectBody(413, "the body is too large");
         } else if (current.body.tooMuchToDrop()) {
             done = true;
             output.reset(StreamOutput.End.UNWANTED);

@@ -63,7 +63,7 @@ class Http2HostileOriginIT {
                 Duration.ofSeconds(5),
                 timeout,
                 "",
-                OriginRules.DEFAULTS.with(Http2.ON));
+                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, Http2.ON));
     }
 
     private RecordedCall get(FakeOrigin origin) {

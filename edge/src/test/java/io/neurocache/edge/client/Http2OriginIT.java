@@ -41,7 +41,9 @@ class Http2OriginIT {
     void start() throws IOException {
         ServerCertificate certificate =
                 DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
-        origin = new TestServer(options -> options.withIdentity(certificate).withoutHttp3());
+        origin =
+                new TestServer(
+                        options -> options.withIdentity(certificate).at(TestServer.tcpOnly()));
         rig =
                 OriginRig.with(
                         OriginOptions.defaults()
@@ -60,7 +62,7 @@ class Http2OriginIT {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(5),
                 "",
-                OriginRules.DEFAULTS.with(http2));
+                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, http2));
     }
 
     private String protocol(boolean tls, Http2 http2) {

@@ -40,7 +40,7 @@ class OriginFailoverIT {
     void usesTheFirstAddressWhileItResponds() {
         try (FakeOrigin first = FakeOrigin.start(FakeOrigin.ok("first"));
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
-            OriginGroup group = OriginGroup.of(first.address(), second.address());
+            OriginGroup group = OriginRig.group(first.address(), second.address());
             for (int i = 0; i < 3; i++) {
                 assertEquals("first", rig.send(group, GET).await().text());
             }
@@ -51,7 +51,7 @@ class OriginFailoverIT {
     @Test
     void triesTheNextAddressIfOneRefusesTheConnection() {
         try (FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
-            OriginGroup group = OriginGroup.of(refusing(), second.address());
+            OriginGroup group = OriginRig.group(refusing(), second.address());
             RecordedCall post = rig.send(group, POST, 4).sendAll("body").await();
             assertEquals("second", post.text());
             assertEquals("body", second.requests().getFirst().text());
@@ -62,7 +62,7 @@ class OriginFailoverIT {
     void triesEachAddressOnce() {
         OriginAddress first = refusing();
         OriginAddress last = refusing();
-        RecordedCall call = rig.send(OriginGroup.of(first, last), GET).await();
+        RecordedCall call = rig.send(OriginRig.group(first, last), GET).await();
         assertEquals(Kind.UNREACHABLE, call.kind());
         assertEquals(last.hostAndPort(), call.failure().origin());
         assertEquals(1, rig.counters().failures(Kind.UNREACHABLE));
@@ -83,10 +83,10 @@ class OriginFailoverIT {
     void doesNotRetryOtherRequests() {
         try (FakeOrigin first = FakeOrigin.start(Conversation::next);
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
-            OriginGroup group = OriginGroup.of(first.address(), second.address());
+            OriginGroup group = OriginRig.group(first.address(), second.address());
             assertEquals(Kind.CLOSED, rig.send(group, POST).await().kind());
             RequestHead put = OriginRig.request("PUT", "/");
-            OriginGroup again = OriginGroup.of(first.address(), second.address());
+            OriginGroup again = OriginRig.group(first.address(), second.address());
             rig.pool().health().succeeded(first.address());
             RecordedCall sent = rig.send(again, put, 4).sendAll("body").await();
             assertEquals(Kind.CLOSED, sent.kind());
@@ -99,7 +99,7 @@ class OriginFailoverIT {
         String half = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";
         try (FakeOrigin first = FakeOrigin.start(FakeOrigin.once(half));
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
-            OriginGroup group = OriginGroup.of(first.address(), second.address());
+            OriginGroup group = OriginRig.group(first.address(), second.address());
             assertEquals(Kind.TRUNCATED, rig.send(group, GET).await().kind());
             assertEquals(0, second.connections());
         }
@@ -157,7 +157,7 @@ class OriginFailoverIT {
                 FakeOrigin first = FakeOrigin.start(script);
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("2"))) {
             OriginGroup group =
-                    new OriginGroup(
+                    OriginRig.group(
                             List.of(first.address(), second.address()), minute, minute, "/ping");
             OriginRig.await(
                     "the second address to be used",
@@ -278,7 +278,7 @@ class OriginFailoverIT {
     void unresolvedNamesAreUnreachable() {
         OriginAddress unknown = new OriginAddress(false, "nobody.invalid", 80);
         rig.pool().names().store("nobody.invalid", new HostResolver.Unknown("no such name"));
-        RecordedCall call = rig.send(OriginGroup.of(unknown), GET).await();
+        RecordedCall call = rig.send(OriginRig.group(unknown), GET).await();
         assertEquals(Kind.UNREACHABLE, call.kind());
         assertEquals("no such name", call.failure().detail());
     }

@@ -35,7 +35,7 @@ class OriginFailuresIT {
 
     /** Returns the failure of a GET whose connection runs this script. */
     private RecordedCall failing(FakeOrigin.Script script) {
-        return failing(script, OriginGroup::of);
+        return failing(script, OriginRig::group);
     }
 
     /** Returns the same with short timeouts. */
@@ -256,7 +256,7 @@ class OriginFailuresIT {
         try (FakeOrigin origin = FakeOrigin.start(dripping)) {
             // Shorter than the whole response, but much longer than a pause in it.
             OriginGroup group =
-                    new OriginGroup(
+                    OriginRig.group(
                             List.of(origin.address()),
                             Duration.ofSeconds(20),
                             Duration.ofSeconds(2),
@@ -307,7 +307,7 @@ class OriginFailuresIT {
                     with.awaitEnd();
                 };
         try (FakeOrigin origin = FakeOrigin.start(eager)) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             RecordedCall first = rig.send(group, OriginRig.get("/")).await();
             // Whether the bytes or the request arrive first depends on the network.
             assertTrue(first.status() == 200 || first.kind() == Kind.MALFORMED);
@@ -326,7 +326,7 @@ class OriginFailuresIT {
     @Test
     void abortsTheCallIfTheBodyViolatesItsLength() {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             var put = OriginRig.request("PUT", "/");
             RecordedCall longer = rig.send(group, put, 3);
             longer.with(to -> to.sendBody(RecordedCall.buffer("ab")));

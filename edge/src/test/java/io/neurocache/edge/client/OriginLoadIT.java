@@ -22,7 +22,7 @@ class OriginLoadIT {
                                         + request.target().substring(1)));
         try (OriginRig rig = OriginRig.usual();
                 FakeOrigin origin = FakeOrigin.start(echo)) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             List<RecordedCall> calls = new ArrayList<>();
             for (int i = 0; i < CALLS; i++) {
                 calls.add(rig.send(group, OriginRig.get("/" + (1000 + i))));
@@ -39,7 +39,7 @@ class OriginLoadIT {
     void cancellingAThousandCallsLeavesNothingBehind() {
         try (OriginRig rig = OriginRig.usual();
                 FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x".repeat(1000)))) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             List<RecordedCall> calls = new ArrayList<>();
             for (int i = 0; i < CALLS; i++) {
                 calls.add(rig.send(group, OriginRig.get("/")));

@@ -66,7 +66,7 @@ class OriginReuseIT {
                                 FakeOrigin.once("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx"))) {
             for (int i = 1; i <= 20; i++) {
                 RecordedCall call =
-                        rig.send(OriginGroup.of(origin.address()), OriginRig.request("POST", "/"));
+                        rig.send(OriginRig.group(origin.address()), OriginRig.request("POST", "/"));
                 assertEquals("x", call.await().text());
                 int ended = i;
                 OriginRig.await(
@@ -110,7 +110,7 @@ class OriginReuseIT {
                 FakeOrigin origin = FakeOrigin.start(together)) {
             List<RecordedCall> calls = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                calls.add(rig.send(OriginGroup.of(origin.address()), OriginRig.get("/")));
+                calls.add(rig.send(OriginRig.group(origin.address()), OriginRig.get("/")));
             }
             calls.forEach(RecordedCall::await);
             OriginRig.await("three to end", () -> origin.openConnections() == 2);
@@ -123,7 +123,7 @@ class OriginReuseIT {
                 FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
             List<RecordedCall> calls = new ArrayList<>();
             for (int i = 0; i < 9; i++) {
-                calls.add(rig.send(OriginGroup.of(origin.address()), OriginRig.get("/" + i)));
+                calls.add(rig.send(OriginRig.group(origin.address()), OriginRig.get("/" + i)));
             }
             calls.forEach(RecordedCall::await);
             assertEquals(1, origin.connections());
@@ -148,7 +148,7 @@ class OriginReuseIT {
         try (OriginRig rig = rig(new Pooling(1, 1, 1, LONG, LONG, LONG));
                 FakeOrigin origin = FakeOrigin.start(script)) {
             RequestHead upgrade = OriginRig.request("GET", "/", "Upgrade", "websocket");
-            RecordedCall socket = rig.send(OriginGroup.of(origin.address()), upgrade);
+            RecordedCall socket = rig.send(OriginRig.group(origin.address()), upgrade);
             OriginRig.await("the WebSocket", () -> socket.status() == 101);
             assertEquals(200, rig.get(origin.address(), "/").status());
             socket.with(OriginCall::cancel);
@@ -165,7 +165,7 @@ class OriginReuseIT {
                 });
         try (OriginRig rig = rig(new Pooling(1, 1, 1, LONG, LONG, LONG));
                 FakeOrigin origin = FakeOrigin.start(held)) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             RecordedCall served = rig.send(group, OriginRig.get("/"));
             RecordedCall rejected = rig.send(group, OriginRig.get("/"));
             RecordedCall waiting = rig.send(group, OriginRig.get("/"));
@@ -180,7 +180,7 @@ class OriginReuseIT {
     void rejectsCallsThatWaitTooLong() {
         try (OriginRig rig = rig(new Pooling(1, 1, 8, Duration.ofMillis(100), LONG, LONG));
                 FakeOrigin origin = FakeOrigin.start(with -> with.awaitEnd())) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             RecordedCall first = rig.send(group, OriginRig.get("/"));
             RecordedCall second = rig.send(group, OriginRig.get("/")).await();
             assertEquals(Kind.OVERLOADED, second.kind());
@@ -192,7 +192,7 @@ class OriginReuseIT {
     void removesCancelledCallsFromTheQueue() {
         try (OriginRig rig = rig(new Pooling(1, 1, 1, LONG, LONG, LONG));
                 FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
-            OriginGroup group = OriginGroup.of(origin.address());
+            OriginGroup group = OriginRig.group(origin.address());
             RecordedCall first = rig.send(group, OriginRig.get("/1"));
             RecordedCall second = rig.send(group, OriginRig.get("/2"));
             second.with(OriginCall::cancel);
@@ -209,7 +209,7 @@ class OriginReuseIT {
             rig.get(origin.address(), "/");
             rig.pool().close();
             OriginRig.await("the end of it", () -> origin.openConnections() == 0);
-            RecordedCall late = rig.send(OriginGroup.of(origin.address()), OriginRig.get("/"));
+            RecordedCall late = rig.send(OriginRig.group(origin.address()), OriginRig.get("/"));
             assertEquals(Kind.UNREACHABLE, late.await().kind());
         }
     }

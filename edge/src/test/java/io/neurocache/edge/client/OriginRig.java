@@ -11,7 +11,10 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import java.time.Duration;
@@ -65,10 +68,41 @@ final class OriginRig implements AutoCloseable {
         return new RequestHead(method, "http", "site.example", target, Fields.of(fields));
     }
 
+    /** Returns rules without limits. */
+    static OriginRules rules(OriginRules.Balance balance, OriginRules.Http2 http2) {
+        return new OriginRules(
+                balance,
+                List.of(),
+                0,
+                OriginRules.DEFAULT_HEAD_TIMEOUT,
+                null,
+                http2,
+                OriginCost.NONE);
+    }
+
+    /** Creates a group whose first healthy address gets all requests. */
+    static OriginGroup group(
+            List<OriginAddress> addresses, Duration connect, Duration response, String health) {
+        return new OriginGroup(
+                addresses,
+                connect,
+                response,
+                health,
+                rules(OriginRules.Balance.FIRST, OriginRules.Http2.AUTO));
+    }
+
+    /** Creates such a group with the default timeouts and without health checks. */
+    static OriginGroup group(OriginAddress... addresses) {
+        return group(
+                List.of(addresses),
+                RouteKey.CONNECT_TIMEOUT.defaultValue(),
+                RouteKey.RESPONSE_TIMEOUT.defaultValue(),
+                "");
+    }
+
     /** Creates a group with short timeouts. */
     static OriginGroup withShortTimeouts(OriginAddress... addresses) {
-        return new OriginGroup(
-                List.of(addresses), Duration.ofSeconds(1), Duration.ofMillis(400), "");
+        return group(List.of(addresses), Duration.ofSeconds(1), Duration.ofMillis(400), "");
     }
 
     OriginPool pool() {
@@ -105,7 +139,7 @@ final class OriginRig implements AutoCloseable {
 
     /** Sends a GET to an origin and waits for the end of the response. */
     RecordedCall get(OriginAddress from, String target) {
-        return send(OriginGroup.of(from), get(target)).await();
+        return send(group(from), get(target)).await();
     }
 
     /** Waits for a condition; fails with this text after a timeout. */

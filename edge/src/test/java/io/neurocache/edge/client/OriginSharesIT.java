@@ -56,7 +56,7 @@ class OriginSharesIT {
                                             minute,
                                             minute,
                                             minute)));
-    private OriginGroup group = OriginGroup.of(origin.address());
+    private OriginGroup group = OriginRig.group(origin.address());
 
     @AfterEach
     void close() {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -45,7 +44,7 @@ class OriginStreamIT {
         byte[] body = randomBytes();
         try (FakeOrigin origin = FakeOrigin.start(with -> serve(with, framing, body))) {
             MessageDigest digest = sha256();
-            RecordedCall call = rig.call(OriginGroup.of(origin.address()));
+            RecordedCall call = rig.call(OriginRig.group(origin.address()));
             call.onData(data -> digest(digest, data)).send(OriginRig.get("/"), 0).await();
             assertEquals(hex(sha256().digest(body)), hex(digest.digest()), call::toString);
         }
@@ -64,7 +63,7 @@ class OriginStreamIT {
                     with.send("HTTP/1.1 200 OK\r\nContent-Length: 64\r\n\r\n" + sum);
                 };
         try (FakeOrigin origin = FakeOrigin.start(late)) {
-            RecordedCall call = rig.call(OriginGroup.of(origin.address()));
+            RecordedCall call = rig.call(OriginRig.group(origin.address()));
             Upload upload = new Upload(call, body);
             call.onWritable(upload::goOn).send(OriginRig.request("PUT", "/"), length);
             OriginRig.await("the socket to be full", () -> upload.waits > 0);
@@ -112,7 +111,7 @@ class OriginStreamIT {
         String body = "b".repeat(1_000_000);
         String response = "HTTP/1.1 200 OK\r\nContent-Length: 1000000\r\n\r\n" + body;
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.once(response))) {
-            RecordedCall call = rig.call(OriginGroup.of(origin.address()));
+            RecordedCall call = rig.call(OriginRig.group(origin.address()));
             call.onHead(() -> call.call().pause()).send(OriginRig.get("/"), 0);
             OriginRig.await("the head", () -> call.status() == 200);
             OriginRig.await("the origin to close", () -> origin.openConnections() == 0);
@@ -143,7 +142,7 @@ class OriginStreamIT {
                     with.awaitEnd();
                 };
         try (FakeOrigin origin = FakeOrigin.start(refusing)) {
-            RecordedCall call = rig.call(OriginGroup.of(origin.address()));
+            RecordedCall call = rig.call(OriginRig.group(origin.address()));
             Upload upload = new Upload(call, new byte[BODY_BYTES]);
             call.onWritable(upload::goOn).send(OriginRig.request("PUT", "/"), BODY_BYTES).await();
             assertEquals(413, call.status(), call::toString);
@@ -169,7 +168,7 @@ class OriginStreamIT {
     @Test
     void cancellingAnUploadReleasesAllBuffers() {
         try (FakeOrigin origin = FakeOrigin.start(OriginStreamIT::readNothing)) {
-            RecordedCall call = rig.call(OriginGroup.of(origin.address()));
+            RecordedCall call = rig.call(OriginRig.group(origin.address()));
             Upload upload = new Upload(call, new byte[BODY_BYTES]);
             call.onWritable(upload::goOn).send(OriginRig.request("PUT", "/"), BODY_BYTES);
             OriginRig.await("the socket to be full", () -> upload.waits > 0);

@@ -45,7 +45,6 @@ class PeerFetchSlowIT {
         assertEquals(length, fetch.bodyLength());
         assertEquals(length, fetch.received(), fetch::toString);
         assertEquals(Pattern.sum(Pattern.of(length)), fetch.sum());
-        assertEquals(length, rig.pool().counters().bytesIn());
     }
 
     @Test

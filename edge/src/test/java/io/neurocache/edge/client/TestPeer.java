@@ -1,13 +1,12 @@
 package io.neurocache.edge.client;
 
+import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.server.TestIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -22,7 +21,7 @@ final class TestPeer implements AutoCloseable {
     }
 
     TestPeer(int port, UnaryOperator<ServerOptions> change) {
-        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        HostPort any = new HostPort("127.0.0.1", port);
         ServerOptions options =
                 ServerOptions.on(any).withIdentity(TestIdentity.shared().certificate());
         try {

@@ -338,12 +338,6 @@ class RequestCheckTest {
         return assertInstanceOf(Rejected.class, RequestCheck.check(received, limits)).status();
     }
 
-    @Test
-    @DisplayName("RFC 9110 §15.6.6: other versions get 505")
-    void versions() {
-        assertEquals(505, RequestCheck.UNSUPPORTED_VERSION.status());
-    }
-
     @ParameterizedTest
     @EnumSource(HttpVersion.class)
     void onlyTheBinaryVersionsAreMultiplexed(HttpVersion httpVersion) {

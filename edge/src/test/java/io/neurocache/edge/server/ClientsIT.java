@@ -73,7 +73,6 @@ final class ClientsIT {
         return new ServerLimits(
                 limits.headerBytes(),
                 limits.uriBytes(),
-                limits.bodyBytes(),
                 limits.connections(),
                 limits.streams(),
                 0,

@@ -28,8 +28,7 @@ final class Http1RejectionsIT {
     static void start() throws IOException {
         server =
                 new TestServer(options ->
-                        options.withLimits(ServerLimits.defaults().withBodyBytes(1000))
-                                .withResponseListener(response -> RECORDED.add(response.status())));
+                        options.withResponseListener(response -> RECORDED.add(response.status())));
     }
 
     @AfterAll
@@ -213,17 +212,7 @@ final class Http1RejectionsIT {
                         431,
                         "GET / HTTP/1.1\r\nHost: a\r\n"
                                 + ("X: " + "y".repeat(1000) + "\r\n").repeat(50)
-                                + "\r\n"),
-                rejected(
-                        "announced body too large",
-                        413,
-                        "POST /sum HTTP/1.1\r\nHost: a\r\nContent-Length: 1001\r\n\r\n"),
-                rejected(
-                        "chunked body too large",
-                        400,
-                        "POST /sum HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n7d0\r\n"
-                                + "x".repeat(2000)
-                                + "\r\n0\r\n\r\n"));
+                                + "\r\n"));
     }
 
     private static Arguments rejected(String what, int status, String request) {

@@ -30,7 +30,7 @@ final class Http2IT {
     @BeforeEach
     void start() throws IOException {
         Leaks.watch();
-        ServerLimits limits = new ServerLimits(4 << 10, 2 << 10, 1 << 20, 100, 100, 500, 64 << 20);
+        ServerLimits limits = new ServerLimits(4 << 10, 2 << 10, 100, 100, 500, 64 << 20);
         server =
                 new TestServer(o ->
                         o.withLimits(limits)

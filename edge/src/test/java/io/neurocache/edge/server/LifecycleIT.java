@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Http3Clients;
 import java.io.IOException;
@@ -56,7 +57,9 @@ final class LifecycleIT {
     @Test
     void closesTheOldestConnectionAboveTheLimit() throws IOException {
         UnaryOperator<ServerOptions> two =
-                options -> options.withLimits(ServerLimits.defaults().withConnections(2));
+                options ->
+                        options.withLimits(
+                                new ServerLimits(32 << 10, 8 << 10, 2, 100, 500, 64 << 20));
         try (TestServer server = new TestServer(IoThreads.start(IoThreads.Transport.BEST, 1), two);
                 RawClient first = server.connect();
                 RawClient second = server.connect()) {
@@ -190,7 +193,8 @@ final class LifecycleIT {
     @Test
     void throwsIoExceptionIfThePortIsInUse() throws IOException {
         try (TestServer server = TestServer.plain()) {
-            ServerOptions same = ServerOptions.on(server.server.address());
+            ServerOptions same =
+                    ServerOptions.on(new HostPort("127.0.0.1", server.server.address().getPort()));
             assertThrows(
                     IOException.class,
                     () -> HttpServer.start(same, server.threads, server.handler));

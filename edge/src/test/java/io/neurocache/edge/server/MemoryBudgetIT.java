@@ -29,8 +29,7 @@ final class MemoryBudgetIT {
     private TestServer server;
 
     private void start(UnaryOperator<ServerOptions> change) throws IOException {
-        var limits =
-                new ServerLimits(32 << 10, 8 << 10, Long.MAX_VALUE, 1_000, 100, 0, BUDGET_BYTES);
+        var limits = new ServerLimits(32 << 10, 8 << 10, 1_000, 100, 0, BUDGET_BYTES);
         var timeouts = new ServerTimeouts(LONG, LONG, LONG, Duration.ofSeconds(1), LONG);
         server =
                 new TestServer(
@@ -83,7 +82,7 @@ final class MemoryBudgetIT {
 
     @Test
     void theAddressThatHoldsMostLosesAlthoughAnotherHasTheLargestConnection() throws IOException {
-        start(options -> options.withProxies(List.of(AddressRange.parse("127.0.0.1"))));
+        start(options -> options.at(TestServer.tcpOnly(AddressRange.parse("127.0.0.1"))));
         RawClient visitor = connectFrom("192.0.2.1");
         visitor.send("GET /held HTTP/1.1\r\nHost: a\r\nCookie: " + COOKIE + "\r\n\r\n");
         TestServer.await("the request", () -> server.handler.heldCount() == 1);

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ final class ProxyProtocolIT {
     private static TestServer start(String proxies) throws IOException {
         return new TestServer(options ->
                 options.withIdentity(TestIdentity.shared().certificate())
-                        .withProxies(List.of(AddressRange.parse(proxies)))
+                        .at(TestServer.tcpOnly(AddressRange.parse(proxies)))
                         .withTimeouts(
                                 ServerTimeouts.defaults().withHeader(Duration.ofMillis(500))));
     }

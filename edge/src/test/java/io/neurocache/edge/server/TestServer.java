@@ -1,10 +1,12 @@
 package io.neurocache.edge.server;
 
+import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.config.Listener;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
@@ -21,8 +23,14 @@ public final class TestServer implements AutoCloseable {
 
     TestServer(IoThreads threads, UnaryOperator<ServerOptions> change) throws IOException {
         this.threads = threads;
-        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        HostPort any = new HostPort("127.0.0.1", 0);
         this.server = HttpServer.start(change.apply(ServerOptions.on(any)), threads, handler);
+    }
+
+    /** Returns a listener without HTTP/3, for connections from these proxies if there are any. */
+    public static Listener tcpOnly(AddressRange... proxies) {
+        return new Listener(
+                new HostPort("127.0.0.1", 0), Listener.Scheme.HTTPS, 0, List.of(proxies), false);
     }
 
     static TestServer plain() throws IOException {

@@ -33,16 +33,6 @@ final class ConfigErrors {
         add(file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1), message);
     }
 
-    void addAll(ConfigException exception) {
-        for (String error : exception.errors()) {
-            if (found.size() < MAX_ERRORS) {
-                found.add(error);
-            } else {
-                unlisted++;
-            }
-        }
-    }
-
     int count() {
         return found.size() + unlisted;
     }

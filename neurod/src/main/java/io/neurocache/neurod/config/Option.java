@@ -158,11 +158,6 @@ public enum Option {
         return valueName;
     }
 
-    /** Returns the section of the help text. */
-    public Group group() {
-        return group;
-    }
-
     /** Returns the description in the help text. */
     public String help() {
         return help;

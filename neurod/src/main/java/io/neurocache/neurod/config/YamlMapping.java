@@ -149,11 +149,6 @@ final class YamlMapping implements Mapping {
         }
     }
 
-    /** Returns the number of errors so far, of this mapping and all others. */
-    int errorCount() {
-        return configErrors.count();
-    }
-
     @Override
     public <T> @Nullable T string(String key, Function<String, T> parser) {
         Node node = values.get(key);

@@ -95,11 +95,6 @@ public final class JsonReader {
         return child;
     }
 
-    /** Returns whether a field is true. */
-    public static boolean truth(Map<String, Object> object, String name) {
-        return Boolean.TRUE.equals(object.get(name));
-    }
-
     /** Returns the integers of an array; empty if there is no such array. */
     public static int[] numbers(Map<String, Object> object, String name) {
         return object.get(name) instanceof List<?> values

@@ -30,7 +30,6 @@ public final class Budget {
     private final Ranking<Client> ranking = new Ranking<>();
     private long used;
     private long changes;
-    private long revocations;
 
     /** Creates a budget of a positive capacity, in any unit. */
     public Budget(long capacity) {
@@ -83,14 +82,8 @@ public final class Budget {
     /** Revokes the largest account of that client. At least one account must be open. */
     public void revokeLargest() {
         Account loser = ranking.largest().accounts.largest();
-        revocations++;
         loser.close();
         loser.onRevoked.run();
-    }
-
-    /** Returns how many accounts were revoked and charges denied. */
-    public long revocations() {
-        return revocations;
     }
 
     /** What one connection, request or other unit of work holds. */
@@ -119,7 +112,6 @@ public final class Budget {
             Check.argument(amount >= 0, "the amount must not be negative", amount);
             while (!isClosed && amount > available()) {
                 Account loser = amount > capacity - held ? this : loser(amount);
-                revocations++;
                 if (loser == this) {
                     return false;
                 }
