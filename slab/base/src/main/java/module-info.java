@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Assertions, budgets and disk allocation, which all modules share. Uses only the JDK. */
+/** Assertions, budgets, hashing and disk allocation, for all modules. Uses only the JDK. */
 @NullMarked
 module io.neurocache.base {
     requires static transitive org.jspecify;

@@ -230,9 +230,7 @@ public final class AccessControl {
         // The client of a proxy that is not trusted is unknown.
         boolean isKnown = !client.equals(connection) || isDirect(request);
         boolean isPermitted =
-                isKnown
-                        && permitted.stream().anyMatch(range -> range.contains(client))
-                        && !isFromBrowser(request);
+                isKnown && AddressRange.anyContains(permitted, client) && !isFromBrowser(request);
         return isPermitted || check(Scope.PURGE, request, isOwnUser) == null;
     }
 

@@ -1,9 +1,9 @@
 package io.neurocache.edge.access;
 
 import io.neurocache.base.Budget;
+import io.neurocache.base.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
@@ -221,14 +221,10 @@ public final class PasswordCheck implements AutoCloseable {
 
     /** Returns what is remembered instead of the password. */
     private String proof(String hash, byte[] credentials) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(secret);
-            digest.update(hash.getBytes(StandardCharsets.UTF_8));
-            return Base64.getEncoder().encodeToString(digest.digest(credentials));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(secret);
+        digest.update(hash.getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder().encodeToString(digest.digest(credentials));
     }
 
     private static boolean matches(byte[] password, String hash) {

@@ -1,12 +1,12 @@
 package io.neurocache.edge.client;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -28,7 +28,7 @@ final class S3Signer {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
-    private static final String NO_BODY = hex(sha256(""));
+    private static final String NO_BODY = hex(Sha256.of(""));
 
     private S3Signer() {}
 
@@ -102,7 +102,7 @@ final class S3Signer {
         String day = time.substring(0, "yyyyMMdd".length());
         String scope = day + "/" + access.region() + "/s3/aws4_request";
         String text =
-                ALGORITHM + "\n" + time + "\n" + scope + "\n" + hex(sha256(request.toString()));
+                ALGORITHM + "\n" + time + "\n" + scope + "\n" + hex(Sha256.of(request.toString()));
         byte[] key = ("AWS4" + access.secretKey()).getBytes(StandardCharsets.UTF_8);
         for (String part : scope.split("/", -1)) {
             key = hmac(key, part);
@@ -154,15 +154,6 @@ final class S3Signer {
             }
         }
         return encoded.toString();
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256")
-                    .digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 
     private static byte[] hmac(byte[] key, String text) {

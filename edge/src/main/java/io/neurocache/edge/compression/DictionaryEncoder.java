@@ -4,6 +4,7 @@ import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import com.aayushatharva.brotli4j.encoder.Encoder;
 import com.aayushatharva.brotli4j.encoder.PreparedDictionary;
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.compression.Dictionaries.Delta;
 import io.neurocache.edge.rules.DictionaryRules;
 import io.neurocache.edge.store.ResponseStore.ByteSink;
@@ -12,7 +13,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /** Writes {@code dcb}, Brotli with a dictionary (RFC 9842 §4). Stateless; safe from any thread. */
@@ -83,12 +83,8 @@ final class DictionaryEncoder {
     }
 
     private static byte[] sha256(ByteBuffer bytes) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(bytes.duplicate());
-            return digest.digest();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(bytes.duplicate());
+        return digest.digest();
     }
 }

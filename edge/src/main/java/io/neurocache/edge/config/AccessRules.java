@@ -93,24 +93,15 @@ public record AccessRules(
     /** Returns whether the lists permit an address. */
     public boolean permits(InetAddress address) {
         for (int index = 0; index < allow.size(); index++) {
-            if (!contain(allow.get(index), address)) {
+            if (!AddressRange.anyContains(allow.get(index), address)) {
                 return false;
             }
         }
         for (int index = 0; index < deny.size(); index++) {
-            if (contain(deny.get(index), address)) {
+            if (AddressRange.anyContains(deny.get(index), address)) {
                 return false;
             }
         }
         return true;
-    }
-
-    private static boolean contain(List<AddressRange> ranges, InetAddress address) {
-        for (int index = 0; index < ranges.size(); index++) {
-            if (ranges.get(index).contains(address)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

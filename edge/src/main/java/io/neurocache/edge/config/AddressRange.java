@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import java.net.InetAddress;
+import java.util.List;
 
 /**
  * An IP address range such as {@code 10.0.0.0/8}, or a single address.
@@ -60,6 +61,16 @@ public record AddressRange(InetAddress first, int bits) {
             }
         }
         return true;
+    }
+
+    /** Returns whether any range of a list contains an address. Creates no iterator. */
+    public static boolean anyContains(List<AddressRange> ranges, InetAddress address) {
+        for (int index = 0; index < ranges.size(); index++) {
+            if (ranges.get(index).contains(address)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

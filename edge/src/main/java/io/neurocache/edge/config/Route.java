@@ -1,13 +1,11 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.rules.StorePolicy.Caching;
 import io.neurocache.edge.rules.StorePolicy.Compression;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -162,13 +160,7 @@ public final class Route {
                         requestFields.added(),
                         cookieFilter == null ? "" : cookieFilter.names(),
                         distinctions);
-        try {
-            byte[] text = parts.toString().getBytes(StandardCharsets.UTF_8);
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text);
-            return Math.max(1, ByteBuffer.wrap(hash).getLong() >>> 16);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Math.max(1, ByteBuffer.wrap(Sha256.of(parts.toString())).getLong() >>> 16);
     }
 
     /** Returns the value of a key that has a default. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.OriginRules.Balance;
@@ -403,7 +404,7 @@ public final class RouteKey<T> {
         return string(
                         name,
                         text -> {
-                            require(
+                            Check.argument(
                                     names.contains(text),
                                     "must be " + others + " or " + names.getLast());
                             return values[names.indexOf(text)];
@@ -443,7 +444,7 @@ public final class RouteKey<T> {
 
     private static Duration inRange(String text, String min, String max) {
         Duration value = Units.parseDuration(text);
-        require(
+        Check.argument(
                 value.compareTo(Units.parseDuration(min)) >= 0
                         && value.compareTo(Units.parseDuration(max)) <= 0,
                 "must be between " + min + " and " + max);
@@ -452,47 +453,42 @@ public final class RouteKey<T> {
 
     private static Duration lifetime(String text) {
         Duration lifetime = inRange(text, "0s", "365d");
-        require(lifetime.toMillisPart() == 0, "must be whole seconds");
+        Check.argument(lifetime.toMillisPart() == 0, "must be whole seconds");
         return lifetime;
     }
 
     private static Duration lifetime(String status, String text) {
-        require(status.matches("[2-5](xx|\\d\\d)"), "the key must be a status, such as 404 or 3xx");
+        Check.argument(
+                status.matches("[2-5](xx|\\d\\d)"), "the key must be a status, such as 404 or 3xx");
         return lifetime(text);
     }
 
     private static Integer number(String text, int max) {
         long number = Tokens.digits(text, Integer.MAX_VALUE);
-        require(number >= 1 && number <= max, "must be a number from 1 to " + max);
+        Check.argument(number >= 1 && number <= max, "must be a number from 1 to " + max);
         return (int) number;
     }
 
     private static String healthPath(String text) {
-        require(
+        Check.argument(
                 text.matches("/[!-~&&[^#]]*"),
                 "must be a path of visible ASCII characters, such as /ping");
         return text;
     }
 
     private static String metricName(String text) {
-        require(
+        Check.argument(
                 text.matches("[^\\x00- \"\\x7f]{1,60}"),
                 "must have 1 to 60 characters without spaces or quotes");
         return text;
     }
 
     private static String liftable(String text) {
-        require(
+        Check.argument(
                 !List.of(ORIGIN.name, LIFT.name, SHARE_HOSTS.name).contains(text)
                         && KEYS.stream().anyMatch(key -> key.name.equals(text)),
                 "must name a key such as allow, deny, basic-auth, rate-limit or ttl");
         return text;
-    }
-
-    private static void require(boolean holds, String message) {
-        if (!holds) {
-            throw new IllegalArgumentException(message);
-        }
     }
 
     private static String withoutCookies(Map<String, String> fields) {

@@ -174,12 +174,7 @@ public final class Routes {
 
     /** Returns whether an address belongs to a trusted proxy. */
     public boolean trusts(InetAddress address) {
-        for (int index = 0; index < trustedProxies.size(); index++) {
-            if (trustedProxies.get(index).contains(address)) {
-                return true;
-            }
-        }
-        return false;
+        return AddressRange.anyContains(trustedProxies, address);
     }
 
     /** Returns whether any origin uses TLS. */

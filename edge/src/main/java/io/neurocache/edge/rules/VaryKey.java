@@ -1,11 +1,9 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -139,12 +137,6 @@ public record VaryKey(List<String> names, List<String> values) {
     }
 
     private static String hash(String value) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            byte[] bytes = digest.digest(value.getBytes(StandardCharsets.UTF_8));
-            return ABSENT + "sha-256:" + HexFormat.of().formatHex(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform must have SHA-256", e);
-        }
+        return ABSENT + "sha-256:" + HexFormat.of().formatHex(Sha256.of(value));
     }
 }

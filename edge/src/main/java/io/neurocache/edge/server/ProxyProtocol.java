@@ -38,7 +38,7 @@ final class ProxyProtocol extends SimpleChannelInboundHandler<HAProxyMessage> {
     static boolean addTo(ChannelPipeline pipeline, List<AddressRange> proxies) {
         boolean isProxy =
                 pipeline.channel().remoteAddress() instanceof InetSocketAddress remote
-                        && proxies.stream().anyMatch(range -> range.contains(remote.getAddress()));
+                        && AddressRange.anyContains(proxies, remote.getAddress());
         if (isProxy) {
             pipeline.addLast(new HAProxyMessageDecoder(MAX_OPTIONS_BYTES), new ProxyProtocol());
         }

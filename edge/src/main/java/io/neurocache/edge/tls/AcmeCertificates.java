@@ -2,9 +2,9 @@ package io.neurocache.edge.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.Sha256;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -59,8 +59,7 @@ public final class AcmeCertificates {
     public static ServerCertificate ofChallenge(String host, String keyAuthorization)
             throws GeneralSecurityException {
         KeyPair keys = ISSUER.newKeys();
-        byte[] digest =
-                MessageDigest.getInstance("SHA-256").digest(keyAuthorization.getBytes(US_ASCII));
+        byte[] digest = Sha256.of(keyAuthorization.getBytes(US_ASCII));
         byte[] extensions =
                 Der.sequence(
                         CertificateIssuer.alternativeNames(

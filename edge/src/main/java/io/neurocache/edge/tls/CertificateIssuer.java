@@ -2,13 +2,13 @@ package io.neurocache.edge.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.Sha256;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -101,8 +101,8 @@ final class CertificateIssuer {
     }
 
     /** Returns the identifier of a key in certificates. */
-    static byte[] keyId(PublicKey key) throws GeneralSecurityException {
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
+    static byte[] keyId(PublicKey key) {
+        byte[] digest = Sha256.of(key.getEncoded());
         return Arrays.copyOf(digest, KEY_ID_BYTES);
     }
 

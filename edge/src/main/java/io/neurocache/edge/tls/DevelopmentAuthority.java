@@ -2,6 +2,7 @@ package io.neurocache.edge.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,8 +157,8 @@ public final class DevelopmentAuthority {
     }
 
     /** Returns the digest of all files that the checks of {@link #isGoodServer} depend on. */
-    private byte[] digest() throws IOException, GeneralSecurityException {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    private byte[] digest() throws IOException {
+        MessageDigest digest = Sha256.newDigest();
         for (String name : List.of("ca.pem", files.certificate(), files.key())) {
             digest.update(digest.digest(readIfThere(name)));
         }

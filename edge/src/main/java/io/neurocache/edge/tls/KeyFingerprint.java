@@ -1,7 +1,6 @@
 package io.neurocache.edge.tls;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.neurocache.base.Sha256;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -33,7 +32,7 @@ public record KeyFingerprint(String sha256) {
             throw new IllegalArgumentException(
                     "the " + key.getAlgorithm() + " key has no encoding");
         }
-        return new KeyFingerprint(Base64.getEncoder().encodeToString(sha256(encoded)));
+        return new KeyFingerprint(Base64.getEncoder().encodeToString(Sha256.of(encoded)));
     }
 
     /** Returns the fingerprint of a certificate's key. */
@@ -56,14 +55,6 @@ public record KeyFingerprint(String sha256) {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("a fingerprint must be a SHA-256 in Base64", e);
-        }
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform must have SHA-256", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -41,14 +42,9 @@ public record PeerKey(String text) {
 
     /** Returns the hash by which peers recognize the secret. */
     public KeyFingerprint fingerprint() {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(CONTEXT);
-            return KeyFingerprint.ofBytes(
-                    digest.digest(text.getBytes(StandardCharsets.ISO_8859_1)));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("every Java platform must have SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(CONTEXT);
+        return KeyFingerprint.ofBytes(digest.digest(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     /** Hides the secret. */

@@ -1,6 +1,7 @@
 package io.neurocache.predict.model;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -82,7 +82,7 @@ public record ModelFile(String metadata, long[] goldenInput, float[] goldenOutpu
             bytes.putFloat(number);
         }
         bytes.put(weights);
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         digest.update(bytes.array(), 0, bytes.position());
         return bytes.put(digest.digest()).array();
     }
@@ -123,7 +123,7 @@ public record ModelFile(String metadata, long[] goldenInput, float[] goldenOutpu
         long size = size(textLength, inputLength, outputLength, weightsLength);
         require(size == file.length, "it has " + file.length + " bytes, expected " + size);
         require(outputLength > 0 && weightsLength > 0, "golden output or weights missing");
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         digest.update(file, 0, file.length - DIGEST_BYTES);
         byte[] expected = Arrays.copyOfRange(file, file.length - DIGEST_BYTES, file.length);
         require(MessageDigest.isEqual(digest.digest(), expected), "wrong checksum");
@@ -172,14 +172,6 @@ public record ModelFile(String metadata, long[] goldenInput, float[] goldenOutpu
 
     /** Returns the name of a file in the cluster: its SHA-256 in hexadecimal. */
     public static String name(byte[] file) {
-        return HexFormat.of().formatHex(sha256().digest(file));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(file));
     }
 }

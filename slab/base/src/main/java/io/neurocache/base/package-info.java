@@ -1,2 +1,2 @@
-/** Assertions that are always enabled, budgets with fair shares, and allocation of disk blocks. */
+/** Assertions that are always enabled, budgets with fair shares, hashing and disk allocation. */
 package io.neurocache.base;

@@ -1,12 +1,12 @@
 package io.neurocache.cluster.state;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -87,13 +87,9 @@ final class CatalogCells {
     }
 
     private static byte[] digest(ByteString byteString) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(byteString.backing(), byteString.offset(), byteString.length());
-            return digest.digest();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(byteString.backing(), byteString.offset(), byteString.length());
+        return digest.digest();
     }
 
     static KvEntry cell(CacheEntry entry) {
