@@ -98,9 +98,9 @@ public enum Limit {
             1_024,
             1,
             65_536,
-            "Fetches that go on without the client that started them, or in the background. Above"
-                    + " it the oldest of the address that has most is stopped. Small values waste"
-                    + " fetches that are nearly done."),
+            "Fetches that continue without the client that started them, or in the background."
+                + " Above it the oldest of the address that has most is stopped. Small values waste"
+                + " fetches that are nearly done."),
     IO_THREADS(
             "io-threads",
             Unit.COUNT,

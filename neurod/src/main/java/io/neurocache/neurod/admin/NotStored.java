@@ -87,7 +87,7 @@ final class NotStored {
             case AUTHORIZATION -> "The request had a password or token (Authorization).";
             case CREDENTIAL ->
                     "The request had "
-                            + field
+                            + (isCookie(field) ? "an unknown cookie" : "the field " + field)
                             + ", which could be a credential, and the origin states no lifetime. So"
                             + " the page may be personal.";
             case SELECTOR ->
@@ -111,6 +111,10 @@ final class NotStored {
         };
     }
 
+    private static boolean isCookie(String field) {
+        return field.equalsIgnoreCase("Cookie");
+    }
+
     private static Change change(
             Storability.Reason reason, int status, String field, UrlReport report) {
         return switch (reason) {
@@ -122,7 +126,15 @@ final class NotStored {
                     Change.of("Nothing has to change: other requests are not affected.");
             case PARTIAL -> Change.of("Let the origin send 206 only to requests with Range.");
             case NOT_UNDERSTOOD -> Change.of("Remove must-understand, or use a common status.");
-            case NO_STORE, PRIVATE, CREDENTIAL, AUTHORIZATION ->
+            case CREDENTIAL ->
+                    Diagnosis.lifetime(
+                            report,
+                            "Leave it if the page is personal. If all visitors get the same, "
+                                    + (isCookie(field)
+                                            ? "give its route \"pass-cookies: none\""
+                                            : "remove the field with request-headers")
+                                    + ", or let the origin state a lifetime:");
+            case NO_STORE, PRIVATE, AUTHORIZATION ->
                     Diagnosis.lifetime(
                             report,
                             "Leave it if the page is personal. If all visitors get the same, let"

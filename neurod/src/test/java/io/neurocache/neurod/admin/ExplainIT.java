@@ -242,6 +242,19 @@ class ExplainIT {
     }
 
     @Test
+    void saysHowToCacheForVisitorsWithCookies() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+            Origins origins = origins(origin);
+            try (EdgeRig rig = start(origins)) {
+                rig.get("/credential", "Cookie", "lang=de");
+                String json = explain(rig, origins, "/credential");
+                assertTrue(json.contains("had an unknown cookie"), json);
+                assertTrue(json.contains("pass-cookies: none"), json);
+            }
+        }
+    }
+
+    @Test
     void explainsWhatTheOriginDecides() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
             Origins origins = origins(origin);
