@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>any case, percent-encoding, white space around names and values, quotes around values;
  *   <li>in names, any of {@code _-.+[} and space for another, and {@code name[index]} (PHP, CGI);
- *   <li>commas between cookies and values of a field, and semicolons between parameters.
+ *   <li>commas between cookies and values of a field, white space or bytes beyond ASCII between
+ *       cookies, and semicolons between parameters.
  * </ul>
  *
  * <p>Immutable; safe from any thread. Takes linear time.
@@ -98,11 +99,14 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
         int end;
         for (int start = from; start < list.length(); start = end + 1) {
             end = indexOf(list, separator, start, list.length());
+            while (start < end && list.charAt(start) == ' ') {
+                start++;
+            }
             found |= findInPair(list, start, end);
-            if (indexOf(list, rare, start, end) < end) {
+            if (partEnd(list, rare, start, end) < end) {
                 int partEnd;
                 for (int part = start; part < end; part = partEnd + 1) {
-                    partEnd = indexOf(list, rare, part, end);
+                    partEnd = partEnd(list, rare, part, end);
                     found |= findInPair(list, part, partEnd) & ~AS_WRITTEN;
                 }
             }
@@ -110,11 +114,16 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
         return found;
     }
 
-    private int findInPair(String list, int from, int end) {
-        int start = from;
-        while (start < end && list.charAt(start) == ' ') {
-            start++;
+    /** Python's parsers also split cookies at white space, or trim that of Unicode from names. */
+    private static int partEnd(String list, char rare, int start, int end) {
+        int at = start;
+        while (at < end && list.charAt(at) != rare && Tokens.isVisible(list.charAt(at))) {
+            at++;
         }
+        return at;
+    }
+
+    private int findInPair(String list, int start, int end) {
         int nameEnd = indexOf(list, '=', start, end);
         if (start == end
                 || !(name.matchesLoosely(list, start, nameEnd)

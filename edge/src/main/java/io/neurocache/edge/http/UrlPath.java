@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>take the first segment after two slashes for a host (the URL parser of Node.js);
  *   <li>remove {@code ;parameters}, before or after decoding (Tomcat, Jetty);
  *   <li>keep an encoded slash within its segment (Express, Rails), or decode twice;
+ *   <li>decode {@code %u0061} as {@code %61} (IIS, older Jetty);
  *   <li>end the path at an encoded NUL, {@code ?} or {@code #};
  *   <li>take a backslash for a slash, and ignore dots, white space and {@code ::$DATA} at the end
  *       of a segment (Windows);
@@ -49,7 +50,8 @@ public final class UrlPath {
             List.of(
                     replacing("^/[/\\\\]++[^/\\\\]*+", "/"),
                     UrlPath::withoutParameters,
-                    replacing("%2[fF]", "%252F"));
+                    replacing("%2[fF]", "%252F"),
+                    replacing("%[uU]00(\\p{XDigit}{2})", "%$1"));
 
     private static final List<UnaryOperator<String>> AFTER_DECODING =
             List.of(

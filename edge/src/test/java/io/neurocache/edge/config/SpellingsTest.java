@@ -50,6 +50,7 @@ final class SpellingsTest {
                     /admin/**          | /admin./users                | POSSIBLE
                     /admin/**          | /admin%20%09/users           | POSSIBLE
                     /admin/**          | /%2561dmin/users             | POSSIBLE
+                    /admin/**          | /%u0061dmin/users            | POSSIBLE
                     /admin/**          | //host/admin/users           | POSSIBLE
                     /admin/**          | /Index.php/admin/users       | POSSIBLE
                     /admin/**          | /img/%252e%252e/admin/users  | POSSIBLE
@@ -102,6 +103,9 @@ final class SpellingsTest {
                     COOKIE | session*        | SESSION=1                      | POSSIBLE
                     COOKIE | session*        | a=b, session=1                 | POSSIBLE
                     COOKIE | session*        | a=b;\tsession=1                | POSSIBLE
+                    COOKIE | session         | a=b session=1                  | POSSIBLE
+                    COOKIE | session         | a=b; \302\240session=1         | POSSIBLE
+                    COOKIE | session         | session\205=1                  | POSSIBLE
                     COOKIE | session         | session =1                     | POSSIBLE
                     COOKIE | session         | %73ession[a]=1                 | POSSIBLE
                     COOKIE | comment_author* | comment.author_1=a             | POSSIBLE
