@@ -57,7 +57,8 @@ public final class UpstreamRequestBuilder {
      * @param stored a response to validate, or null
      */
     public RequestHead shared(ClientRequest client, @Nullable ResponseHead stored) {
-        Fields kept = asInHttp3(UpstreamFields.forSharedResponse(client.head().fields()));
+        Fields shared = UpstreamFields.forSharedResponse(client.head().fields());
+        Fields kept = asInHttp3(UpstreamFields.forPassThrough(shared, changed(client)));
         String key = client.key();
         RequestHead whole =
                 CacheKey.isPage(key)
@@ -115,15 +116,19 @@ public final class UpstreamRequestBuilder {
     /** Builds a request that bypasses the cache, including preconditions and ranges. */
     public RequestHead forwarded(ClientRequest client) {
         RequestHead request = client.head();
-        Route route = client.route();
-        List<String> changed = route == null ? List.of() : route.requestFields().names();
-        Fields fields = UpstreamFields.forPassThrough(request.fields(), changed);
+        Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client));
         String required = fields.combined("If-Match");
         if (required != null) {
             fields =
                     fields.toBuilder().set("If-Match", CompressionRules.ofOrigin(required)).build();
         }
         return toOrigin(client, request.method(), request.authority(), client.target(), fields);
+    }
+
+    /** Returns the fields that the route sets or removes. No client may send their look-alikes. */
+    private static List<String> changed(ClientRequest client) {
+        Route route = client.route();
+        return route == null ? List.of() : route.requestFields().names();
     }
 
     private RequestHead toOrigin(

@@ -233,6 +233,18 @@ class RouteOptionsIT {
         }
     }
 
+    @Test
+    void aSharedRequestHasNoLookAlikeOfAFieldThatTheRouteSets() throws Exception {
+        try (FakeOrigin origin = origin()) {
+            Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Map.of("X_Tenant", "a"));
+            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+                rig.ask("GET", "a", "/p", "X-Tenant: b");
+                assertEquals("a", origin.requests().getFirst().field("X_Tenant"));
+                assertNull(origin.requests().getFirst().field("X-Tenant"));
+            }
+        }
+    }
+
     /** To CGI, WSGI and PHP, {@code X_User} is the same field as {@code X-User}. */
     @Test
     void aClientCannotImitateAFieldOfTheEdgeByAnotherSpelling() throws Exception {
