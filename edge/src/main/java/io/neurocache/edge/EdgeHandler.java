@@ -211,11 +211,7 @@ final class EdgeHandler implements ExchangeHandler {
             case "GET", "HEAD" -> {
                 CacheRequest cacheRequest =
                         CacheRequest.ofKey(routes.get(), request, key, activeFills.lastNumber());
-                gate.enter(
-                        exchange,
-                        cacheRequest,
-                        exchange.visitor().scheme(),
-                        () -> cache.serve(exchange, cacheRequest));
+                gate.enter(exchange, cacheRequest, () -> cache.serve(exchange, cacheRequest));
             }
             case "PUT" -> {
                 if (isAllowed(exchange, Scope.ADMIN)) {
@@ -295,7 +291,7 @@ final class EdgeHandler implements ExchangeHandler {
         if (route == null || !RouteGate.hasRules(route)) {
             serve(exchange, cacheRequest);
         } else {
-            gate.enter(exchange, cacheRequest, scheme, () -> serve(exchange, cacheRequest));
+            gate.enter(exchange, cacheRequest, () -> serve(exchange, cacheRequest));
         }
     }
 

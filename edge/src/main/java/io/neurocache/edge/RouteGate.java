@@ -55,10 +55,9 @@ final class RouteGate implements AutoCloseable {
     /**
      * Applies the rules to a request for a page or an object.
      *
-     * @param scheme that the client used
      * @param next serves the request; called on the exchange's event loop, unless a rule ends it
      */
-    void enter(Exchange exchange, CacheRequest cacheRequest, String scheme, Runnable next) {
+    void enter(Exchange exchange, CacheRequest cacheRequest, Runnable next) {
         Route route = cacheRequest.route();
         if (route == null) {
             next.run();
@@ -74,7 +73,7 @@ final class RouteGate implements AutoCloseable {
                 route.access(),
                 redirect == null
                         ? next
-                        : () -> redirect(exchange, cacheRequest.target(), redirect, scheme));
+                        : () -> redirect(exchange, cacheRequest.target(), redirect));
     }
 
     /** Checks whether the client may use the route, and continues if it may. */
@@ -186,10 +185,12 @@ final class RouteGate implements AutoCloseable {
      * Sends a client elsewhere. The URL is always complete: browsers would take a path that begins
      * with two slashes for another host.
      */
-    private void redirect(Exchange exchange, String target, Redirect redirect, String scheme) {
+    private void redirect(Exchange exchange, String target, Redirect redirect) {
         String to = redirect.change().apply(target);
         String location =
-                to.startsWith("/") ? scheme + "://" + exchange.request().authority() + to : to;
+                to.startsWith("/")
+                        ? exchange.visitor().scheme() + "://" + exchange.request().authority() + to
+                        : to;
         responses.text(
                 exchange, redirect.status(), "Use " + location, Fields.of("Location", location));
     }

@@ -79,10 +79,6 @@ final class Lists {
         return oldest[list];
     }
 
-    int newest(int list) {
-        return newest[list];
-    }
-
     /** Returns the next newer node of the same list, or NONE. */
     int newer(int node) {
         return nodes.getInt(node, NEWER) - 1;

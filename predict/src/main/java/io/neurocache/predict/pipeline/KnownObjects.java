@@ -73,11 +73,6 @@ final class KnownObjects {
         return known;
     }
 
-    /** Returns what is known about a key, or null. */
-    @Nullable Known find(String key) {
-        return byKey.get(key);
-    }
-
     /** Returns {@link Known#mayPrefetch}, or false if nothing is known. */
     boolean mayPrefetch(String key) {
         Known known = byKey.get(key);

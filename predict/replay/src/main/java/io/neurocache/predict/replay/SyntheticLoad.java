@@ -53,11 +53,6 @@ public enum SyntheticLoad {
         return label;
     }
 
-    /** Returns whether the workload is adversarial. */
-    public boolean isHostile() {
-        return compareTo(QUICK_REPEATS) >= 0;
-    }
-
     /**
      * Generates the requests, in a fraction of a second for 100,000 of them.
      *

@@ -143,15 +143,4 @@ public final class LeaseTable {
         }
         return over;
     }
-
-    /** Returns whether a purge is waiting. */
-    public boolean isWaiting() {
-        return !waits.isEmpty();
-    }
-
-    /** Returns whether a member may hold a lease now. */
-    public boolean mayHold(int member, long nowNanos) {
-        Long until = heldUntil.get(member);
-        return until != null && until - nowNanos > 0;
-    }
 }

@@ -35,12 +35,6 @@ public final class ByteSink {
         length = 0;
     }
 
-    /** Removes everything that was written after an earlier length. */
-    public void truncate(int earlierLength) {
-        Check.argument(earlierLength >= 0 && earlierLength <= length, "length out of range");
-        length = earlierLength;
-    }
-
     /** Reserves space for a frame's length prefix; the payload is written next. */
     public int beginFrame() {
         int start = length;
