@@ -96,6 +96,7 @@ export class WireStream {
             headers: { accept: "text/event-stream" },
             signal: abort.signal,
         });
+        if (this.abort !== abort) return;
         if (!response.ok || response.body === null) {
             const seconds = Number(response.headers.get("retry-after"));
             throw new StreamError(response.status, seconds > 0 ? seconds * 1_000 : null);
