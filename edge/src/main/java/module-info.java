@@ -18,7 +18,7 @@ module io.neurocache.edge {
     requires io.netty.codec.http2;
     requires io.netty.codec.http3;
     requires io.netty.codec.classes.quic;
-    requires io.netty.common;
+    requires transitive io.netty.common;
     requires io.netty.handler;
     requires transitive io.netty.transport;
     requires io.netty.transport.unix.common;

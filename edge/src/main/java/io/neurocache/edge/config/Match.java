@@ -5,7 +5,7 @@ package io.neurocache.edge.config;
  * does not know the way of the origin. So restrictions need the lowest degree, and keys that open
  * or share something need the highest.
  */
-enum Match {
+public enum Match {
     /** In no reading. */
     NONE,
     /** In some reading, as {@code /Admin;x/} matches {@code /admin/**}. */
