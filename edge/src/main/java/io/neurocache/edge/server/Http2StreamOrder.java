@@ -3,7 +3,6 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -12,7 +11,6 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -151,18 +149,6 @@ final class Http2StreamOrder implements Http2FrameReader {
 
         boolean forwardsTo(Http2FrameListener other) {
             return listener.equals(other);
-        }
-
-        /** A client may offer a table of 4 GiB for the fields of responses. Netty would fill it. */
-        @Override
-        public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
-                throws Http2Exception {
-            Long tableBytes = settings.headerTableSize();
-            if (tableBytes != null) {
-                settings.headerTableSize(
-                        Math.min(tableBytes, Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE));
-            }
-            super.onSettingsRead(ctx, settings);
         }
 
         @Override

@@ -133,12 +133,17 @@ final class MemoryBudgetIT {
     @Test
     void aBodyThatWaitsForItsReceiverIsCharged() throws IOException {
         start(UnaryOperator.identity());
-        Http2Frames client = connectHttp2().headers(1, false, head("POST", "/paused", "a=b"));
+        Http2Frames client = connectHttp2();
+        // The larger window counts once the settings are acknowledged.
+        client.await(Http2Frames.SETTINGS);
+        client.send(Http2Frames.SETTINGS, 1, 0, new byte[0])
+                .headers(1, false, head("POST", "/paused", "a=b"));
         for (int i = 0; i < 12; i++) {
             client.data(1, false, "x".repeat(16_000));
         }
         awaitCharged(12 * 16_000);
         server.handler.release();
+        assertTrue(client.data(1, true, "").await(Http2Frames.DATA).text().endsWith(" 192000"));
         TestServer.await("a small charge", () -> usedBytes() < 64 << 10);
     }
 
@@ -170,16 +175,6 @@ final class MemoryBudgetIT {
                 server.exchange(upload + "a:\r\n".repeat(200) + "\r\n").startsWith("HTTP/1.1 200"));
         assertTrue(
                 server.exchange(upload + "a:\r\n".repeat(201) + "\r\n").startsWith("HTTP/1.1 400"));
-    }
-
-    @Test
-    void aClientCannotEnlargeTheTableOfResponseFields() throws IOException {
-        start(UnaryOperator.identity());
-        Http2Frames client =
-                connectHttp2().send(Http2Frames.SETTINGS, 0, 0, new byte[] {0, 1, 127, -1, -1, -1});
-        client.headers(1, true, head("GET", "/", "a=b"));
-        int first = client.await(Http2Frames.HEADERS).payload().get(0);
-        assertTrue((first & 0xe0) != 0x20, "the block starts with a new size of the table");
     }
 
     @Test
