@@ -238,6 +238,7 @@ final class Relay implements OriginListener {
     /** Sends the request body to the origin. */
     private final class Upload implements Exchange.BodyReceiver {
         private final OriginCall origin;
+        private int sentBytes;
 
         Upload(OriginCall origin) {
             this.origin = origin;
@@ -245,6 +246,11 @@ final class Relay implements OriginListener {
 
         @Override
         public void data(ByteBuf data) {
+            // The call may keep this much, to send it again.
+            sentBytes = Math.min(sentBytes + data.readableBytes(), CALL_BUFFER_BYTES);
+            if (!responded) {
+                hold(sentBytes);
+            }
             origin.sendBody(data);
             // After an early response the call stays full, so the rest of the body is not read.
             if (!ended && !origin.isWritable()) {

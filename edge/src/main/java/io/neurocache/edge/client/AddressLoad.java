@@ -36,6 +36,9 @@ final class AddressLoad {
 
     private volatile boolean speaksHttp2;
 
+    /** When the last response head arrived, by {@link System#nanoTime}; at first long ago. */
+    private volatile long respondedNanos = System.nanoTime() - Long.MAX_VALUE / 2;
+
     OriginStats stats() {
         return stats;
     }
@@ -47,6 +50,14 @@ final class AddressLoad {
 
     void setSpeaksHttp2(boolean now) {
         speaksHttp2 = now;
+    }
+
+    void responded(long nowNanos) {
+        respondedNanos = nowNanos;
+    }
+
+    boolean hasRespondedSince(long nanos) {
+        return respondedNanos - nanos > 0;
     }
 
     int active() {

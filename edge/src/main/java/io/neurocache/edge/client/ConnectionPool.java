@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A slot that becomes free goes to the waiting client that holds fewest.
  *   <li>If another client holds far more than that one, its oldest call fails, provided that it has
- *       lasted a second. A fast origin frees a slot before that.
+ *       lasted a second. A fast origin frees a slot before that. A response that others may be
+ *       reading continues as a stream instead.
  *   <li>Otherwise, a call on which the origin no longer works continues as a stream, without a
  *       slot: an upload, a response that its client does not read, or a long one.
  * </ol>
@@ -418,7 +419,11 @@ final class ConnectionPool {
     private boolean freeSlotFor(Object client, int max) {
         FailoverCall loser = slots.excess(client, max, call -> call.hasLasted(MIN_HOLD_NANOS));
         if (loser != null) {
-            loser.revoke();
+            if (loser.mayBeShared()) {
+                loser.startStream();
+            } else {
+                loser.revoke();
+            }
             return true;
         }
         FailoverCall slow =

@@ -1,18 +1,21 @@
 package io.neurocache.edge.client;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,8 @@ final class FailoverCall implements OriginCall {
      */
     private static final int MAX_KEPT_BYTES = 64 << 10;
 
+    private static final byte[] NOTHING = {};
+
     private final LoopPool pool;
     private final OriginGroup group;
     private final Caller caller;
@@ -49,12 +54,15 @@ final class FailoverCall implements OriginCall {
     private final Iterator<OriginAddress> addresses;
 
     /** The part of the body that arrived before there was a connection. */
-    private final Queue<ByteBuf> early = new ArrayDeque<>();
+    private final Deque<ByteBuf> early = new ArrayDeque<>();
 
-    /** The body as far as it was sent, if it may have to be sent again. */
-    private final Queue<ByteBuf> sent = new ArrayDeque<>();
+    /**
+     * The body as far as it was sent, if it may have to be sent again. A copy, because a part of
+     * one byte would keep a buffer of its own.
+     */
+    private byte[] sent = NOTHING;
 
-    private long sentBytes;
+    private int sentBytes;
 
     /** Whether {@link #sent} has all of it. */
     private boolean mayRepeatBody = true;
@@ -184,12 +192,17 @@ final class FailoverCall implements OriginCall {
             return MAX_STREAM_SILENCE.toNanos();
         }
         return switch (framing) {
-            case ResponseFraming.None _ when waitsForClient && !mayTryNext() ->
+            case ResponseFraming.None _ when waitsForClient && (!mayTryNext() || isOriginAlive()) ->
                     Math.max(group.rules().headTimeout().toNanos(), silenceNanos());
             case ResponseFraming.Chunked _, ResponseFraming.UntilClose _ when waitsForClient ->
                     MAX_STREAM_SILENCE.toNanos();
             default -> silenceNanos();
         };
+    }
+
+    /** Returns whether the address responds to others, so that it is this request that is slow. */
+    private boolean isOriginAlive() {
+        return load != null && load.hasRespondedSince(System.nanoTime() - silenceNanos() / 2);
     }
 
     boolean isPaused() {
@@ -227,6 +240,11 @@ final class FailoverCall implements OriginCall {
 
     boolean hasResponse() {
         return status != 0;
+    }
+
+    /** Returns whether it receives a response that other clients may be reading. */
+    boolean mayBeShared() {
+        return hasResponse() && !waitsForClient;
     }
 
     /** Frees its slot and continues as a stream. */
@@ -321,6 +339,9 @@ final class FailoverCall implements OriginCall {
         pool.health().succeeded(address);
         stats().succeeded();
         status = response.status();
+        if (load != null) {
+            load.responded(System.nanoTime());
+        }
         if (!isProbe) {
             stats().responded(System.nanoTime() - startNanos);
         }
@@ -388,7 +409,7 @@ final class FailoverCall implements OriginCall {
             return;
         }
         count(OriginStats.Result.of(failedAttempt.kind()));
-        if (failedAttempt.blamesAddress()) {
+        if (failedAttempt.blamesAddress() && !mayBeWrongProtocol(failedAttempt)) {
             pool.health().failed(address);
             stats().failed(failedAttempt.detail());
         }
@@ -405,6 +426,14 @@ final class FailoverCall implements OriginCall {
             return;
         }
         fail(failedAttempt.kind(), failedAttempt.detail());
+    }
+
+    /** Returns whether the origin may just not speak HTTP/2, which any client can ask for. */
+    private boolean mayBeWrongProtocol(FailedAttempt failedAttempt) {
+        return failedAttempt.kind() != Kind.UNREACHABLE
+                && group.rules().http2() == OriginRules.Http2.AUTO
+                && !address.tls()
+                && head.isGrpc();
     }
 
     private void fail(Kind kind, String detail) {
@@ -441,8 +470,10 @@ final class FailoverCall implements OriginCall {
         over = true;
         endLoad();
         leavePool();
-        release(early);
-        release(sent);
+        for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
+            data.release();
+        }
+        dropSentBody();
     }
 
     @Override
@@ -488,9 +519,13 @@ final class FailoverCall implements OriginCall {
 
     private void send(OriginExchange to, ByteBuf data) {
         bodyStarted = true;
-        sentBytes += data.readableBytes();
-        if (mayRepeatBody && sentBytes <= MAX_KEPT_BYTES && to.mayBeRefused()) {
-            sent.add(data.retainedDuplicate());
+        int total = sentBytes + data.readableBytes();
+        if (mayRepeatBody && total <= MAX_KEPT_BYTES && to.mayBeRefused()) {
+            if (total > sent.length) {
+                sent = Arrays.copyOf(sent, Math.clamp(2L * sent.length, total, MAX_KEPT_BYTES));
+            }
+            data.getBytes(data.readerIndex(), sent, sentBytes, total - sentBytes);
+            sentBytes = total;
         } else {
             dropSentBody();
         }
@@ -499,13 +534,7 @@ final class FailoverCall implements OriginCall {
 
     private void dropSentBody() {
         mayRepeatBody = false;
-        release(sent);
-    }
-
-    private static void release(Queue<ByteBuf> buffers) {
-        for (ByteBuf data = buffers.poll(); data != null; data = buffers.poll()) {
-            data.release();
-        }
+        sent = NOTHING;
     }
 
     /** Prepares to send the body again. Returns false if a part of it is gone. */
@@ -513,10 +542,10 @@ final class FailoverCall implements OriginCall {
         if (!mayRepeatBody) {
             return false;
         }
-        sent.addAll(early);
-        early.clear();
-        early.addAll(sent);
-        sent.clear();
+        if (sentBytes > 0) {
+            early.addFirst(Unpooled.wrappedBuffer(sent, 0, sentBytes));
+        }
+        sent = NOTHING;
         sentBytes = 0;
         bodyStarted = false;
         return true;

@@ -43,6 +43,7 @@ public record RequestHead(
         String type = fields.first("Content-Type");
         int length = GRPC.length();
         return type != null
+                && method.equals("POST")
                 && type.regionMatches(true, 0, GRPC, 0, length)
                 && (type.length() == length || "+; ".indexOf(type.charAt(length)) >= 0);
     }

@@ -46,10 +46,16 @@ class GrpcIT {
                     with.awaitEnd();
                 };
         try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            InetAddress here = InetAddress.ofLiteral("127.0.0.1");
-            try (Http2Frames edge = Http2Frames.connect(new InetSocketAddress(here, rig.port()))) {
-                edge.headers(
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Http2Frames edge = open(rig)) {
+            caller.call(edge);
+        }
+    }
+
+    private static Http2Frames open(EdgeRig rig) throws IOException {
+        InetAddress here = InetAddress.ofLiteral("127.0.0.1");
+        return Http2Frames.connect(new InetSocketAddress(here, rig.port()))
+                .headers(
                         1,
                         false,
                         ":method",
@@ -64,9 +70,6 @@ class GrpcIT {
                         "application/grpc",
                         "te",
                         "trailers");
-                caller.call(edge);
-            }
-        }
     }
 
     private static void assertStatus(Frame trailers) {
@@ -98,6 +101,26 @@ class GrpcIT {
     }
 
     /** An error before the first message has its status in the only head. */
+    @Test
+    void messagesThatAreKeptForARepetitionAreCharged() throws IOException {
+        FakeOrigin.Script deaf =
+                with -> {
+                    Http2Frames.accept(with.socket()).send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
+                    with.awaitEnd();
+                };
+        try (FakeOrigin origin = FakeOrigin.start(deaf);
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Http2Frames edge = open(rig)) {
+            Await.until(() -> rig.edge().originCounters().connects() == 1, () -> "no connection");
+            long before = rig.edge().memory().usedBytes();
+            for (int i = 0; i < 40; i++) {
+                edge.data(1, false, "x".repeat(1000));
+            }
+            Await.until(
+                    () -> rig.edge().memory().usedBytes() > before + 30_000, () -> "not charged");
+        }
+    }
+
     @Test
     void aStatusMayComeAlone() throws IOException {
         run(

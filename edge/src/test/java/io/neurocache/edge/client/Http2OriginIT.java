@@ -1,6 +1,7 @@
 package io.neurocache.edge.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -10,6 +11,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
 import io.neurocache.edge.server.TestServer;
+import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.tls.DevelopmentAuthority;
 import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
@@ -109,6 +111,16 @@ class Http2OriginIT {
         var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc+proto");
         RecordedCall call = rig.send(group(false, Http2.AUTO), head, -1).sendAll("x").await();
         assertEquals("POST HTTP_2 http site.example /x", call.text());
+    }
+
+    @Test
+    void anOriginThatDoesNotUnderstandGrpcIsNotFailing() {
+        try (FakeOrigin closing = FakeOrigin.start(with -> with.read(new byte[4096]))) {
+            OriginGroup group = OriginGroup.of(closing.address());
+            var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
+            assertEquals(502, rig.send(group, head, 0).await().kind().status());
+            assertFalse(rig.pool().isFailing(group));
+        }
     }
 
     /** All calls start before it is known that the origin speaks HTTP/2. */

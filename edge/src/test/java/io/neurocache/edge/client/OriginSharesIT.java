@@ -123,6 +123,40 @@ class OriginSharesIT {
     }
 
     @Test
+    void aSlowRequestIsNotRepeatedWhileItsOriginRespondsToOthers() {
+        try (FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginRules rules =
+                    new OriginRules(
+                            OriginRules.Balance.FIRST,
+                            List.of(),
+                            0,
+                            minute,
+                            null,
+                            OriginRules.Http2.OFF,
+                            OriginCost.NONE);
+            Duration timeout = Duration.ofMillis(300);
+            group =
+                    new OriginGroup(
+                            List.of(origin.address(), second.address()),
+                            minute,
+                            timeout,
+                            "",
+                            rules);
+            rig.pool().load(origin.address()).responded(System.nanoTime() + minute.toNanos());
+            RecordedCall report = send("visitor", "/work").with(OriginCall::waitForClient);
+            var _ =
+                    rig.loop()
+                            .schedule(
+                                    () -> finish.release(),
+                                    4 * timeout.toMillis(),
+                                    TimeUnit.MILLISECONDS);
+
+            assertEquals("ok", report.await().text());
+            assertEquals(0, second.connections());
+        }
+    }
+
+    @Test
     void maxRequestsIsSharedToo() {
         OriginRules rules =
                 new OriginRules(
