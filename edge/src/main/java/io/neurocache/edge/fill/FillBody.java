@@ -8,7 +8,10 @@ import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.slab.Slab;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * in the slab, not on the heap.
  *
  * <p>If the body outgrows the slab, the rest goes through an {@link OverflowTail}. Only then does
- * the slowest client limit the upstream.
+ * the slowest client limit the upstream. It is disconnected if it keeps others below 100 KB/s.
  *
  * <p>Readers get the last byte only when the fill has ended. A client that has the whole response
  * therefore finds it stored, and never has all of a response that fails at its end.
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the fill's event loop, except the readers, which are confined to their client's.
  */
 final class FillBody {
+    private static final int PACE_SECONDS = 5;
+    private static final int MIN_PACE_BYTES = PACE_SECONDS * 100_000;
+
     private final Slab slab;
     private final Pins pins;
     private final ObjectWriter writer;
@@ -36,6 +42,7 @@ final class FillBody {
 
     private volatile BodyReader.State state = BodyReader.State.GROWING;
     private volatile @Nullable OverflowTail tail;
+    private @Nullable Future<?> paceTimer;
 
     /**
      * Creates an empty body.
@@ -92,14 +99,26 @@ final class FillBody {
                 current.setPosition(reader, 0);
             }
             tail = current;
+            paceTimer =
+                    loop.scheduleWithFixedDelay(
+                            this::dropLaggards, PACE_SECONDS, PACE_SECONDS, TimeUnit.SECONDS);
         }
         boolean full = current.add(data);
         wakeReaders();
         return full;
     }
 
+    private void dropLaggards() {
+        for (Object laggard : Objects.requireNonNull(tail).laggards(MIN_PACE_BYTES)) {
+            ((Reader) laggard).revoke.run();
+        }
+    }
+
     /** Ends the body, complete or not. */
     void end(BodyReader.State end) {
+        if (paceTimer != null) {
+            paceTimer.cancel(false);
+        }
         state = end;
         wakeReaders();
     }
@@ -124,6 +143,9 @@ final class FillBody {
         private final EventLoop readersLoop;
         private final AtomicBoolean woken = new AtomicBoolean();
         private @Nullable Runnable onProgress;
+
+        /** Ends its response. A reader that falls behind has a pin, and with it this action. */
+        private volatile Runnable revoke = () -> {};
 
         private Reader(EventLoop readersLoop) {
             this.readersLoop = readersLoop;
@@ -186,6 +208,7 @@ final class FillBody {
 
         @Override
         public Pins.Pin pin(Object client, Runnable onRevoked) {
+            revoke = onRevoked;
             return pins.pin(writer.handle(), Math.max(length, writer.written()), client, onRevoked);
         }
 

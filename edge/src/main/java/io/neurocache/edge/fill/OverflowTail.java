@@ -3,6 +3,8 @@ package io.neurocache.edge.fill;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The bytes of a body that do not fit in the slab. They are on the heap only until every reader has
@@ -22,12 +24,14 @@ final class OverflowTail {
     private long start;
 
     private long end;
+    private long endAtLastCheck;
     private boolean closed;
 
     /** Creates an empty tail that starts at an offset in the body. */
     OverflowTail(long start) {
         this.start = start;
         this.end = start;
+        this.endAtLastCheck = start;
     }
 
     /** Appends bytes and takes ownership. Returns true if the upstream should pause. */
@@ -63,6 +67,21 @@ final class OverflowTail {
         positions.remove(reader);
         trim();
         return positions.isEmpty();
+    }
+
+    /**
+     * Returns the readers that keep another one waiting, if the window has moved by less than a
+     * minimum since the last call.
+     */
+    synchronized List<Object> laggards(long minBytes) {
+        boolean isSlow = end - endAtLastCheck < minBytes;
+        endAtLastCheck = end;
+        return isSlow && positions.values().stream().anyMatch(position -> position == end)
+                ? positions.entrySet().stream()
+                        .filter(reader -> end - reader.getValue() > HIGH_BYTES / 2)
+                        .map(Map.Entry::getKey)
+                        .toList()
+                : List.of();
     }
 
     /** Returns bytes from an offset that is held, at least one. The caller must release them. */

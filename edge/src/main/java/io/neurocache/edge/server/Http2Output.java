@@ -107,6 +107,11 @@ final class Http2Output implements StreamOutput {
         flushLater();
     }
 
+    /** Drops what the stream has queued, for which nobody is charged once it is closed. */
+    void dropFrames() {
+        connection.dropFrames(channel);
+    }
+
     @Override
     public void reset(End why) {
         if (channel.isActive()) {
@@ -121,7 +126,7 @@ final class Http2Output implements StreamOutput {
             Futures.ignored(
                     channel.writeAndFlush(new DefaultHttp2ResetFrame(error).stream(stream)));
             if (why == End.CANCELLED) {
-                connection.dropFrames(channel);
+                dropFrames();
             }
             Futures.ignored(channel.close());
         }

@@ -66,6 +66,7 @@ final class Http2StreamHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         input.closed();
+        output.dropFrames();
     }
 
     /** Does nothing for protocol errors: the codec sends the error code and closes the channel. */

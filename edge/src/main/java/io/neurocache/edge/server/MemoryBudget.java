@@ -238,6 +238,13 @@ public final class MemoryBudget {
             }
         }
 
+        /** Records traffic, so that idle connections lose before this one. */
+        void touch() {
+            if (connection != null) {
+                connection.touch();
+            }
+        }
+
         /** Moves everything to another client; see {@link Budget#open}. */
         void moveTo(Object other) {
             if (!isOpen || other.equals(client)) {

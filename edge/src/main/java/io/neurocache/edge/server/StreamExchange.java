@@ -21,6 +21,11 @@ final class StreamExchange extends BaseExchange {
     /** The objects of a queued frame. */
     private static final int FRAME_BYTES = 256;
 
+    /** Larger objects are not pinned by the queued end of their response, which is a copy. */
+    private static final int MAX_PINNED_BYTES = 256 << 10;
+
+    private static final long UNREAD_NANOS = 1_000_000_000;
+
     private static final Fields EMPTY_BODY = Fields.of("content-length", "0");
 
     private final StreamOutput output;
@@ -29,6 +34,7 @@ final class StreamExchange extends BaseExchange {
     private final boolean secure;
     private boolean endSent;
     private boolean continuePending;
+    private boolean hasUnchargedView;
     private long pendingBytes;
     private long progressNanos = System.nanoTime();
 
@@ -86,6 +92,20 @@ final class StreamExchange extends BaseExchange {
     @Override
     public void consumed(int bytes) {
         output.consumed(bytes);
+    }
+
+    /**
+     * Charges an ended response that is not read for the object that it keeps in the slab. Its
+     * handler no longer accounts for that.
+     */
+    void chargeUnread(long nowNanos) {
+        if (hasUnchargedView
+                && ended()
+                && pendingBytes > 0
+                && nowNanos - progressNanos > UNREAD_NANOS) {
+            hasUnchargedView = false;
+            share.charge(Math.min(bodyBytes(), MAX_PINNED_BYTES));
+        }
     }
 
     /** Returns whether bytes are pending and the client has read nothing for too long. */
@@ -148,7 +168,8 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
         }
         pendingBytes += bytes;
-        int memory = FRAME_BYTES + (MemoryBudget.isMapped(data) ? 0 : bytes);
+        hasUnchargedView = MemoryBudget.isMapped(data);
+        int memory = FRAME_BYTES + (hasUnchargedView ? 0 : bytes);
         // A stream that loses is reset soon. Until then it must not have gaps.
         share.charge(memory);
         ChannelFuture future = output.data(data, last);

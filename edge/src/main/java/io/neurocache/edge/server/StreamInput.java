@@ -357,6 +357,8 @@ final class StreamInput {
             rejectBody(408, "the request body is too slow");
         } else if (current.isSilent(nowNanos)) {
             timeOut(current);
+        } else {
+            current.chargeUnread(nowNanos);
         }
     }
 

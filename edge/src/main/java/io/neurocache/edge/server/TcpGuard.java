@@ -85,6 +85,7 @@ final class TcpGuard extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        share.touch();
         ctx.fireChannelRead(bytes);
         afterRead();
         share.evictLosers();
@@ -92,6 +93,7 @@ final class TcpGuard extends ChannelDuplexHandler {
 
     @Override
     public void flush(ChannelHandlerContext ctx) {
+        share.touch();
         ctx.flush();
         measure();
     }

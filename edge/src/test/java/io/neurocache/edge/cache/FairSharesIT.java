@@ -8,15 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.insight.CacheInspector.InUse;
+import io.neurocache.edge.server.RejectReason;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FairSharesIT {
     private static final int MAX_FILLS = 8;
     private static final int FILM_BYTES = 14 << 20;
+    private static final int PHOTO_BYTES = 50_000;
     private static final String FRESH = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
 
     @TempDir Path folder;
@@ -78,6 +84,13 @@ class FairSharesIT {
                     respond(with, "slow");
                 }
                 case "/film" -> respond(with, "f".repeat(FILM_BYTES));
+                case "/photo" -> respond(with, "p".repeat(PHOTO_BYTES));
+                case "/endless-film" -> {
+                    with.send(FRESH + "Connection: close\r\n\r\nf");
+                    finish.await();
+                    with.send("f".repeat(2 * FILM_BYTES - 1));
+                    return;
+                }
                 case "/late-film" -> {
                     with.send(FRESH + "Content-Length: " + FILM_BYTES + "\r\n\r\nff");
                     finish.await();
@@ -247,25 +260,80 @@ class FairSharesIT {
     @Test
     void aQueuedByteDoesNotPinItsObject() throws Exception {
         rig.get("/film");
-        try (Http2Frames client = Http2Frames.connect(rig.edge().address())) {
-            byte[] noWindow = {0, 4, 0, 0, 0, 0};
-            client.send(Http2Frames.SETTINGS, 0, 0, noWindow);
-            client.headers(
-                    1,
-                    true,
-                    ":method",
-                    "GET",
-                    ":scheme",
-                    "http",
-                    ":authority",
-                    "127.0.0.1:" + rig.port(),
-                    ":path",
-                    "/film",
-                    "range",
-                    "bytes=0-0");
-            client.await(Http2Frames.HEADERS);
+        try (Http2Frames client = connectWithWindow(0)) {
+            get(client, 1, "/film", "range", "bytes=0-0").await(Http2Frames.HEADERS);
             awaitInUse(InUse.NOTHING::equals);
         }
+    }
+
+    private Http2Frames connectWithWindow(int bytes) throws IOException {
+        byte[] window = ByteBuffer.allocate(6).putShort((short) 4).putInt(bytes).array();
+        return Http2Frames.connect(rig.edge().address())
+                .send(Http2Frames.SETTINGS, 0, 0, window)
+                .send(Http2Frames.WINDOW_UPDATE, 0, 0, new byte[] {64, 0, 0, 0});
+    }
+
+    private Http2Frames get(Http2Frames client, int stream, String target, String... more)
+            throws IOException {
+        List<String> fields = new ArrayList<>(List.of(":method", "GET", ":scheme", "http"));
+        fields.addAll(List.of(":authority", "127.0.0.1:" + rig.port(), ":path", target));
+        fields.addAll(List.of(more));
+        return client.headers(stream, true, fields.toArray(String[]::new));
+    }
+
+    @Test
+    void aSmallResponseThatIsNotReadIsChargedForItsObject() throws Exception {
+        rig.get("/photo");
+        try (Http2Frames client = connectWithWindow(0)) {
+            for (int i = 0; i < 50; i++) {
+                get(client, 2 * i + 1, "/photo");
+            }
+            Await.until(
+                    () -> rig.edge().memory().usedBytes() > 50 * PHOTO_BYTES, () -> "not charged");
+        }
+    }
+
+    @Test
+    void aStreamThatIsResetKeepsNothingWhileTheResetCannotBeSent() throws Exception {
+        rig.get("/film?1");
+        rig.get("/film?2");
+        try (Http2Frames client = connectWithWindow(1 << 30)) {
+            get(client, 1, "/film?1");
+            get(client, 3, "/film?1");
+            awaitInUse(inUse -> inUse.pinnedBytes() == FILM_BYTES);
+            get(client, 5, "/film?2");
+            awaitInUse(inUse -> inUse.pinnedBytes() == 2L * FILM_BYTES);
+
+            client.data(5, false, "after the end");
+            awaitInUse(inUse -> inUse.objects() == 1);
+        }
+    }
+
+    @Test
+    void aSharedDownloadOutlastsTheShareOfItsFirstClient() throws Exception {
+        readHead(get(0, "/late-film"));
+        Socket visitor = get(1, "/late-film");
+        readHead(visitor);
+        for (int i = 0; i < 255; i++) {
+            get(0, "/slow?" + i);
+        }
+        awaitHeads(256);
+        assertEquals("content of /page", rig.get("/page").body());
+
+        finish.countDown();
+        assertEquals(FILM_BYTES, visitor.getInputStream().readNBytes(FILM_BYTES).length);
+    }
+
+    @Test
+    void aClientThatDoesNotReadAnOversizedBodyDoesNotHoldUpAnother() throws Exception {
+        readHead(get(0, "/endless-film"));
+        HttpRequest request = HttpRequest.newBuilder(rig.uri("/endless-film")).build();
+        try (InputStream body = rig.client().send(request, BodyHandlers.ofInputStream()).body()) {
+            finish.countDown();
+            assertEquals(2 * FILM_BYTES, body.readAllBytes().length);
+        }
+        assertEquals(1, heads.get());
+        assertEquals(0, rig.edge().serverCounters().rejected(RejectReason.TOO_SLOW));
     }
 
     @ParameterizedTest

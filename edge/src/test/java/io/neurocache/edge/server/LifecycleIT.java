@@ -55,7 +55,7 @@ final class LifecycleIT {
     }
 
     @Test
-    void closesTheOldestConnectionAboveTheLimit() throws IOException {
+    void closesTheQuietestConnectionAboveTheLimit() throws IOException {
         UnaryOperator<ServerOptions> two =
                 options ->
                         options.withLimits(
@@ -63,14 +63,14 @@ final class LifecycleIT {
         try (TestServer server = new TestServer(IoThreads.start(IoThreads.Transport.BEST, 1), two);
                 RawClient first = server.connect();
                 RawClient second = server.connect()) {
-            first.send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /1");
             second.send("GET /2 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /2");
+            first.send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /1");
             try (RawClient third = server.connect()) {
                 third.send("GET /3 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /3");
-                assertEquals("", first.readToEnd().replace("<reset>", ""));
+                assertEquals("", second.readToEnd().replace("<reset>", ""));
             }
             assertEquals(1, server.server.counters().rejected(RejectReason.CONNECTION_LIMIT));
-            second.send("GET /4 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /4");
+            first.send("GET /4 HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /4");
         }
     }
 

@@ -148,6 +148,13 @@ public final class Budget {
             return !isClosed;
         }
 
+        /** Marks the account and its client as in use now, so that they lose last among equals. */
+        public void touch() {
+            if (!isClosed) {
+                change(0);
+            }
+        }
+
         /** Returns what is charged. */
         public long held() {
             return held;
@@ -169,11 +176,15 @@ public final class Budget {
 
         private void add(long amount) {
             if (amount != 0) {
-                used += amount;
-                changes++;
-                client.accounts.change(this, amount, changes);
-                ranking.change(client, amount, changes);
+                change(amount);
             }
+        }
+
+        private void change(long amount) {
+            used += amount;
+            changes++;
+            client.accounts.change(this, amount, changes);
+            ranking.change(client, amount, changes);
         }
     }
 
