@@ -142,7 +142,12 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean isWritable() {
-        return headFlushed && !writeBroken && channel != null && channel.isWritable();
+        return headFlushed
+                && !writeBroken
+                && channel != null
+                && channel.isWritable()
+                && body != null
+                && body.writesLeft() > 0;
     }
 
     @Override
@@ -169,6 +174,9 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
     private void bodyWritten(Future<? super Void> done) {
         silence.progressed();
         writeBroken = writeBroken || !done.isSuccess();
+        if (!over && body != null && body.writesLeft() == 1) {
+            call.writableAgain();
+        }
     }
 
     // ---- Frames of the response.

@@ -17,6 +17,9 @@ import io.neurocache.edge.http.Fields;
  * request.
  */
 final class RequestBodyWriter {
+    /** Each write that waits takes about 500 bytes, however small it is. */
+    private static final int MAX_PENDING_WRITES = 64;
+
     private enum Framing {
         PLAIN,
         CHUNKED,
@@ -79,6 +82,11 @@ final class RequestBodyWriter {
     /** Returns whether the whole body was written, so that another request may follow. */
     boolean isComplete() {
         return ended && pendingWrites == 0;
+    }
+
+    /** Returns how many more writes may wait. Netty limits only their bytes. */
+    int writesLeft() {
+        return MAX_PENDING_WRITES - pendingWrites;
     }
 
     /** Returns whether all data was sent and the origin waits for more from the caller. */

@@ -12,6 +12,7 @@ import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
 import io.neurocache.edge.server.TestServer;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.tls.DevelopmentAuthority;
 import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
@@ -21,6 +22,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,7 +120,7 @@ class Http2OriginIT {
     @Test
     void anOriginThatDoesNotUnderstandGrpcIsNotFailing() {
         try (FakeOrigin closing = FakeOrigin.start(with -> with.read(new byte[4096]))) {
-            OriginGroup group = OriginGroup.of(closing.address());
+            OriginGroup group = OriginRig.group(closing.address());
             var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
             assertEquals(502, rig.send(group, head, 0).await().kind().status());
             assertFalse(rig.pool().isFailing(group));
@@ -210,6 +214,41 @@ class Http2OriginIT {
     }
 
     /** An upload that the origin does not read is held back, too. */
+    @Test
+    void smallPartsThatWaitForAWindowHaveBackPressureToo() throws Exception {
+        CountDownLatch closed = new CountDownLatch(1);
+        CountDownLatch open = new CountDownLatch(1);
+        FakeOrigin.Script script =
+                with -> {
+                    Http2Frames edge = Http2Frames.accept(with.socket());
+                    int stream = edge.await(Http2Frames.HEADERS).stream();
+                    byte[] noWindow = {0, 4, 0, 0, 0, 0};
+                    edge.send(Http2Frames.SETTINGS, 0, 0, noWindow).await(Http2Frames.SETTINGS);
+                    closed.countDown();
+                    open.await();
+                    edge.send(Http2Frames.WINDOW_UPDATE, 0, stream, new byte[] {0, 1, 0, 0});
+                    with.awaitEnd();
+                };
+        try (FakeOrigin deaf = FakeOrigin.start(script)) {
+            var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
+            RecordedCall call = rig.call(OriginRig.group(deaf.address()));
+            Semaphore writable = new Semaphore(0);
+            call.onWritable(writable::release).send(head, -1);
+            assertTrue(closed.await(20, TimeUnit.SECONDS));
+            int[] parts = {0};
+            call.with(to -> {
+                for (; to.isWritable(); parts[0]++) {
+                    to.sendBody(RecordedCall.buffer("x"));
+                }
+                writable.drainPermits();
+            });
+            open.countDown();
+            assertEquals(64, parts[0]);
+            assertTrue(writable.tryAcquire(20, TimeUnit.SECONDS));
+            call.with(OriginCall::cancel);
+        }
+    }
+
     @Test
     void anUploadHasBackPressure() {
         RecordedCall call =
