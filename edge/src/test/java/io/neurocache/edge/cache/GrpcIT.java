@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,19 +104,26 @@ class GrpcIT {
     /** An error before the first message has its status in the only head. */
     @Test
     void messagesThatAreKeptForARepetitionAreCharged() throws IOException {
-        FakeOrigin.Script deaf =
+        AtomicInteger frames = new AtomicInteger();
+        FakeOrigin.Script script =
                 with -> {
-                    Http2Frames.accept(with.socket()).send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
+                    Http2Frames edge = Http2Frames.accept(with.socket());
+                    edge.send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
+                    for (int i = 0; i <= 40; i++) {
+                        edge.await(Http2Frames.HEADERS, Http2Frames.DATA);
+                        frames.incrementAndGet();
+                    }
                     with.awaitEnd();
                 };
-        try (FakeOrigin origin = FakeOrigin.start(deaf);
+        try (FakeOrigin origin = FakeOrigin.start(script);
                 EdgeRig rig = EdgeRig.start(folder, origin);
                 Http2Frames edge = open(rig)) {
-            Await.until(() -> rig.edge().originCounters().connects() == 1, () -> "no connection");
+            Await.until(() -> frames.get() == 1, () -> "no request");
             long before = rig.edge().memory().usedBytes();
             for (int i = 0; i < 40; i++) {
                 edge.data(1, false, "x".repeat(1000));
             }
+            Await.until(() -> frames.get() == 41, () -> frames + " frames");
             Await.until(
                     () -> rig.edge().memory().usedBytes() > before + 30_000, () -> "not charged");
         }
