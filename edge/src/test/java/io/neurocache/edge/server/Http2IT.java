@@ -227,9 +227,9 @@ final class Http2IT {
     }
 
     @Test
-    void overlargeBodiesAreRejectedAndResetTheStream() throws IOException {
-        client.headers(1, false, post("/x", "content-length", "9999999"));
-        assertTrue(client.await(Http2Frames.DATA).text().contains("too large"));
+    void aRejectedRequestWithAPendingBodyResetsTheStream() throws IOException {
+        client.headers(1, false, post("/x", "expect", "other"));
+        assertTrue(client.await(Http2Frames.DATA).text().contains("expectation"));
         assertEquals(NO_ERROR, client.await(Http2Frames.RST_STREAM).errorCode());
     }
 
