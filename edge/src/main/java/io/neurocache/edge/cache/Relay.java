@@ -90,6 +90,7 @@ final class Relay implements OriginListener {
         giveUp = unwanted;
         newCall.waitForClient();
         exchange.setListener(new Client());
+        exchange.holdOriginConnection();
     }
 
     @Override

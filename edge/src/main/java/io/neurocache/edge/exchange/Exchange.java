@@ -150,6 +150,13 @@ public interface Exchange {
         return true;
     }
 
+    /**
+     * Charges the client for the socket and the memory of a connection to an origin, until the end
+     * of the exchange. If the client loses, the server aborts the exchange. Does nothing by
+     * default.
+     */
+    default void holdOriginConnection() {}
+
     /** Releases bytes that {@link #hold} has accepted, before the end of the exchange. */
     default void release(long bytes) {}
 

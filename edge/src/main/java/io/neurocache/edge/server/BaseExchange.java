@@ -339,6 +339,13 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
     }
 
     @Override
+    public final void holdOriginConnection() {
+        if (hold(MemoryBudget.ORIGIN_CONNECTION_BYTES)) {
+            share.takeRelay();
+        }
+    }
+
+    @Override
     public final void release(long bytes) {
         checkLoop();
         if (!isDisposed && share.isOpen()) {
@@ -351,6 +358,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
     /** Releases what is held, when the connection continues without this exchange. */
     final void dispose() {
         release(heldBytes);
+        share.releaseRelay();
         isDisposed = true;
     }
 

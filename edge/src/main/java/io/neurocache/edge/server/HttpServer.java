@@ -87,7 +87,9 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer start(
             ServerOptions options, IoThreads threads, ExchangeHandler handler) throws IOException {
         var counters = new ServerCounters();
-        var memory = new MemoryBudget(options.limits(), threads, counters);
+        var memory =
+                new MemoryBudget(
+                        options.limits(), threads, counters, MemoryBudget.socketsPerSide());
         return new HttpServer(options, threads, handler, counters, memory);
     }
 

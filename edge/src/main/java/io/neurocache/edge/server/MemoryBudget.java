@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Limits for one request or connection multiply, and no machine has their product. So each
  * connection and each stream has a {@link Share}, which is charged for what it holds. When the
  * budget is used up, the address that holds most loses its largest share, whose connection or
- * stream is closed. Open TCP connections are a second resource under the same rule.
+ * stream is closed. Open TCP connections are a second resource under the same rule, and requests
+ * that are relayed to an origin a third. Each has half of the sockets that may be open.
  *
  * <p>Each event loop has an equal part, so that a charge takes no lock. Connections are spread
  * evenly over the loops, so an address is about as heavy on each. QUIC has a quarter of the budget
@@ -44,8 +45,11 @@ public final class MemoryBudget {
     /** A little more than an idle HTTP/2 connection with TLS is charged. */
     private static final int BYTES_PER_CONNECTION = 40 << 10;
 
-    /** Descriptors for origins, Raft and files. */
+    /** Descriptors for fills, idle connections to origins, Raft and files. */
     private static final int RESERVED_FILES = 1_000;
+
+    /** A connection to an origin, which may have TLS. */
+    static final int ORIGIN_CONNECTION_BYTES = 20 << 10;
 
     /** The objects of an exchange and its handler. */
     private static final int EXCHANGE_BYTES = 2 << 10;
@@ -58,7 +62,7 @@ public final class MemoryBudget {
     private final EventLoop quicLoop;
     private final Budget quicBytes;
 
-    MemoryBudget(ServerLimits limits, IoThreads threads, ServerCounters counters) {
+    MemoryBudget(ServerLimits limits, IoThreads threads, ServerCounters counters, long maxRelays) {
         capacityBytes = limits.memoryBytes();
         quicLoop = threads.group().next();
         quicBytes = new Budget(capacityBytes - tcpBytes(capacityBytes));
@@ -66,7 +70,8 @@ public final class MemoryBudget {
         for (EventExecutor executor : threads.group()) {
             var bytes = new Budget(tcpBytes(capacityBytes) / count);
             var connections = new Budget(Math.max(1, limits.connections() / count));
-            loops.put(executor, new Loop(executor, bytes, connections, counters));
+            var relays = new Budget(Math.max(1, maxRelays / count));
+            loops.put(executor, new Loop(executor, bytes, connections, relays, counters));
         }
     }
 
@@ -80,15 +85,19 @@ public final class MemoryBudget {
 
     /** Returns how many TCP connections fit a budget and the process's limit on open files. */
     public static int connectionsFor(long budgetBytes) {
+        return Math.clamp(
+                Math.min(socketsPerSide(), tcpBytes(budgetBytes) / BYTES_PER_CONNECTION),
+                1,
+                Integer.MAX_VALUE);
+    }
+
+    /** Returns how many sockets the process may open to clients, and again to origins for them. */
+    static long socketsPerSide() {
         long files =
                 ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
                         ? os.getMaxFileDescriptorCount()
                         : Integer.MAX_VALUE;
-        long sockets = files - Math.min(files / 2, RESERVED_FILES);
-        return Math.clamp(
-                Math.min(sockets, tcpBytes(budgetBytes) / BYTES_PER_CONNECTION),
-                1,
-                Integer.MAX_VALUE);
+        return (files - Math.min(files / 2, RESERVED_FILES)) / 2;
     }
 
     private static long tcpBytes(long budgetBytes) {
@@ -158,13 +167,20 @@ public final class MemoryBudget {
         final EventExecutor executor;
         final Budget bytes;
         final Budget connections;
+        final Budget relays;
         final ServerCounters counters;
         final Queue<Runnable> evictions = new ArrayDeque<>();
 
-        Loop(EventExecutor executor, Budget bytes, Budget connections, ServerCounters counters) {
+        Loop(
+                EventExecutor executor,
+                Budget bytes,
+                Budget connections,
+                Budget relays,
+                ServerCounters counters) {
             this.executor = executor;
             this.bytes = bytes;
             this.connections = connections;
+            this.relays = relays;
             this.counters = counters;
         }
 
@@ -184,6 +200,7 @@ public final class MemoryBudget {
         private Object client;
         private Budget.Account bytes;
         private Budget.@Nullable Account connection;
+        private Budget.@Nullable Account relay;
         private long measuredBytes;
         private boolean isOpen = true;
 
@@ -203,6 +220,23 @@ public final class MemoryBudget {
             connection = loop.connections.open(client, () -> lose(RejectReason.CONNECTION_LIMIT));
             if (!connection.charge(1)) {
                 lose(RejectReason.CONNECTION_LIMIT);
+            }
+        }
+
+        /** Takes a socket to an origin, until {@link #releaseRelay}. This share may lose. */
+        void takeRelay() {
+            if (isOpen && relay == null) {
+                relay = loop.relays.open(client, () -> lose(RejectReason.CONNECTION_LIMIT));
+                if (!relay.charge(1)) {
+                    lose(RejectReason.CONNECTION_LIMIT);
+                }
+            }
+        }
+
+        void releaseRelay() {
+            if (relay != null) {
+                relay.close();
+                relay = null;
             }
         }
 
@@ -291,6 +325,7 @@ public final class MemoryBudget {
         void close() {
             isOpen = false;
             bytes.close();
+            releaseRelay();
             if (connection != null) {
                 connection.close();
             }

@@ -27,8 +27,8 @@ final class RequestBodyReader {
     /** How much of an unwanted body is read and discarded before the connection is closed. */
     static final int MAX_DROPPED_BYTES = 256 << 10;
 
-    /** Smaller parts are copied, so that they do not keep the buffer of a whole read in memory. */
-    private static final int MIN_SLICE_BYTES = 8 << 10;
+    /** Smaller parts that have to wait share a buffer. */
+    private static final int MIN_BUFFER_BYTES = 8 << 10;
 
     /** Where a body comes from. */
     interface Source {
@@ -187,18 +187,16 @@ final class RequestBodyReader {
         }
     }
 
-    /** Queues data or a copy of it. Returns false if the client may not hold more. */
+    /**
+     * Queues a copy of data, because a slice would keep the buffer of a whole read in memory.
+     * Returns false if the client may not hold more.
+     */
     private boolean enqueue(ByteBuf data, boolean passesThrough) {
         int bytes = data.readableBytes();
-        if (passesThrough && bytes >= MIN_SLICE_BYTES) {
-            ByteBuf slice = data.slice();
-            pending.add(slice);
-            return source.hold(slice.capacity());
-        }
         try {
             ByteBuf last = pending.peekLast();
             if (last == null || last.writableBytes() < bytes) {
-                int capacity = passesThrough ? bytes : Math.max(bytes, MIN_SLICE_BYTES);
+                int capacity = passesThrough ? bytes : Math.max(bytes, MIN_BUFFER_BYTES);
                 if (!source.hold(capacity)) {
                     return false;
                 }

@@ -95,6 +95,17 @@ class WebSocketIT {
     }
 
     @Test
+    void theClientIsChargedForTheConnectionToTheOrigin() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(WebSocketIT::echo);
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            open(client);
+            assertEquals("hello ", read(client, 6));
+            Await.until(() -> rig.edge().memory().usedBytes() > 24 << 10, () -> "not charged");
+        }
+    }
+
+    @Test
     void worksOverTls() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(WebSocketIT::echo);
                 EdgeRig rig = EdgeRig.start(folder, origin)) {

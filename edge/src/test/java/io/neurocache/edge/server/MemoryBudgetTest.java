@@ -1,8 +1,13 @@
 package io.neurocache.edge.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.server.MemoryBudget.Share;
+import java.net.InetAddress;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,5 +20,31 @@ final class MemoryBudgetTest {
         assertEquals(budgetMib << 20, budget);
         int connections = MemoryBudget.connectionsFor(budget);
         assertTrue(connections >= 128 && connections <= most, connections + " connections");
+    }
+
+    @Test
+    void theAddressWithMostSocketsToOriginsLosesItsOldest() throws Exception {
+        try (IoThreads threads = IoThreads.start(IoThreads.Transport.BEST, 1)) {
+            var limits = new ServerLimits(32 << 10, 8 << 10, 10, 100, 0, 1 << 20);
+            var memory = new MemoryBudget(limits, threads, new ServerCounters(), 3);
+            EventLoop loop = threads.group().next();
+            loop.submit(() -> takeSockets(memory, loop)).get();
+        }
+    }
+
+    private static void takeSockets(MemoryBudget memory, EventLoop loop) {
+        Share visitor = memory.openTcp(loop, InetAddress.ofLiteral("192.0.2.1"), () -> {});
+        Share greedy = memory.openTcp(loop, InetAddress.ofLiteral("192.0.2.2"), () -> {});
+        Share oldest = greedy.openStream(() -> {});
+        Share newer = greedy.openStream(() -> {});
+        Share newest = greedy.openStream(() -> {});
+        visitor.takeRelay();
+        oldest.takeRelay();
+        newer.takeRelay();
+        newest.takeRelay();
+        assertFalse(oldest.isOpen());
+        visitor.releaseRelay();
+        greedy.openStream(() -> {}).takeRelay();
+        assertTrue(visitor.isOpen() && newer.isOpen() && newest.isOpen());
     }
 }

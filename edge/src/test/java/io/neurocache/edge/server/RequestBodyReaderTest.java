@@ -86,6 +86,33 @@ final class RequestBodyReaderTest {
     }
 
     @Test
+    void aPartThatPassesThroughDoesNotKeepItsReadBuffer() {
+        ByteBuf read = bytes("x".repeat(64 << 10));
+        ByteBuf[] kept = new ByteBuf[1];
+        body.receive(
+                new BodyReceiver() {
+                    @Override
+                    public void data(ByteBuf data) {
+                        kept[0] = data;
+                    }
+
+                    @Override
+                    public void end(Fields trailers) {
+                        recorder.end(trailers);
+                    }
+
+                    @Override
+                    public void failed(String reason) {
+                        recorder.failed(reason);
+                    }
+                });
+        body.data(read.readRetainedSlice(8 << 10));
+        assertTrue(read.release());
+        assertEquals(8 << 10, kept[0].readableBytes());
+        kept[0].release();
+    }
+
+    @Test
     void aBodyThatCannotBeHeldFails() {
         body.data(bytes("x".repeat(600_000)));
         body.data(bytes("x".repeat(600_000)));
