@@ -10,8 +10,6 @@ import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,21 +103,12 @@ final class NeurodCluster implements AutoCloseable {
 
     private void choosePorts(List<String> roles) throws IOException {
         StringBuilder yaml = new StringBuilder("nodes:\n");
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (int id = 1; id <= roles.size(); id++) {
-                ServerSocket free = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
-                held.add(free);
-                Endpoint endpoint = new Endpoint(ground.host(id - 1), free.getLocalPort());
-                endpoints.add(endpoint);
-                yaml.append("  - { id: ").append(id);
-                yaml.append(", raft: \"").append(endpoint);
-                yaml.append("\", role: ").append(roles.get(id - 1)).append(" }\n");
-            }
-        } finally {
-            for (ServerSocket free : held) {
-                free.close();
-            }
+        for (int id = 1; id <= roles.size(); id++) {
+            Endpoint endpoint = new Endpoint(ground.host(id - 1), FreePorts.next());
+            endpoints.add(endpoint);
+            yaml.append("  - { id: ").append(id);
+            yaml.append(", raft: \"").append(endpoint);
+            yaml.append("\", role: ").append(roles.get(id - 1)).append(" }\n");
         }
         Files.writeString(folder.resolve("nodes.yaml"), yaml);
     }

@@ -17,8 +17,6 @@ import io.neurocache.raft.auth.TestAuthority;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,14 +95,9 @@ class SecurePortSlowIT {
 
     private void start(List<String> security, String listen) throws Exception {
         StringBuilder yaml = new StringBuilder();
-        try (ServerSocket a = anyPort();
-                ServerSocket b = anyPort();
-                ServerSocket c = anyPort()) {
-            for (ServerSocket free : List.of(a, b, c)) {
-                endpoints.add(new Endpoint("127.0.0.1", free.getLocalPort()));
-                yaml.append(endpoints.size()).append(": ").append(endpoints.getLast());
-                yaml.append('\n');
-            }
+        for (int id = 1; id <= 3; id++) {
+            endpoints.add(new Endpoint("127.0.0.1", FreePorts.next()));
+            yaml.append(id).append(": ").append(endpoints.getLast()).append('\n');
         }
         Path config = Files.writeString(folder.resolve("nodes.yaml"), yaml);
         for (Endpoint endpoint : endpoints) {
@@ -117,10 +110,6 @@ class SecurePortSlowIT {
                     NeurodProcess.start(
                             folder.resolve("node-" + id), options.toArray(String[]::new)));
         }
-    }
-
-    private static ServerSocket anyPort() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
     }
 
     private RaftClient client(PortSecurity security) {
