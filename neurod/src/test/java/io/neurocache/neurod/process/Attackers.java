@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.netty.bootstrap.Bootstrap;
@@ -49,7 +50,7 @@ final class Attackers implements AutoCloseable {
     private static final int DEADLINE_SECONDS = 30;
 
     /** The node keeps a QUIC connection this long if the packet that closes it is lost. */
-    private static final int QUIC_IDLE_SECONDS = 10;
+    private static final int QUIC_IDLE_SECONDS = 30;
 
     private final MultiThreadIoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -180,7 +181,10 @@ final class Attackers implements AutoCloseable {
      * handshakes.
      */
     void startHttp3Requests() {
-        http3Requests.forEach(group::execute);
+        for (int i = 0; i < http3Requests.size(); i++) {
+            // All at once, most packets would not fit the node's socket.
+            var _ = group.schedule(http3Requests.get(i), 30L * i, MILLISECONDS);
+        }
     }
 
     /** Sends a request on a new stream. */

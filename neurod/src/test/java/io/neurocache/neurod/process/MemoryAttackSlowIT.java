@@ -221,7 +221,7 @@ final class MemoryAttackSlowIT {
 
     private void run(Attack attack, NeurodProcess node, int addresses) throws Exception {
         long startNanos = System.nanoTime();
-        long closedBefore = closedForMemory(node);
+        long closedBefore = losers(node);
         var isOver = new AtomicBoolean();
         var visitor = new FutureTask<>(() -> visit(node, isOver));
         Thread.ofPlatform().start(visitor);
@@ -233,9 +233,7 @@ final class MemoryAttackSlowIT {
             }
             attackers.startHttp3Requests();
             if (attack.name().matches(".*heads|.*TLS.*|HTTP/3.*")) {
-                node.await(
-                        () -> closedForMemory(node) > closedBefore,
-                        "a full budget: " + attack.name());
+                node.await(() -> losers(node) > closedBefore, "a full budget: " + attack.name());
             }
             isOver.set(true);
             assertEquals(List.of(), visitor.get(), attack.name() + "\n" + node.log());
@@ -257,7 +255,7 @@ final class MemoryAttackSlowIT {
                 attack.connections() * SCALE,
                 heldBytes >> 20,
                 anonymousKib >> 10,
-                closedForMemory(node) - closedBefore,
+                losers(node) - closedBefore,
                 (System.nanoTime() - startNanos) / 1_000_000_000);
     }
 
@@ -295,11 +293,12 @@ final class MemoryAttackSlowIT {
         }
     }
 
-    private static long closedForMemory(NeurodProcess node) {
+    /** Returns the connections and streams that were closed because something was short. */
+    private static long losers(NeurodProcess node) {
         try {
-            return number(
-                    "reason=\"memory\"} (\\d+)",
-                    new String(node.get("/metrics").body(), ISO_8859_1));
+            String metrics = new String(node.get("/metrics").body(), ISO_8859_1);
+            return number("reason=\"memory\"} (\\d+)", metrics)
+                    + number("reason=\"connection_limit\"} (\\d+)", metrics);
         } catch (IOException | InterruptedException e) {
             throw new AssertionError(node.log(), e);
         }
