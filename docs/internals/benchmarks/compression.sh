@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# shellcheck disable=SC2086 # optional arguments are unquoted, so that they vanish if empty
 # Size and CPU time of compressed responses: neurod compared with nginx and Caddy.
 #
 #   docs/internals/benchmarks/compression.sh FILE [OLDER_VERSION]

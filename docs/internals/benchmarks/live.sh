@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# shellcheck disable=SC2086 # optional arguments are unquoted, so that they vanish if empty
 # Replays the clients of a recorded log on three nodes: with prefetching off, thrifty, normal, and thrifty while a
 # trainer runs, alternating.
 #
