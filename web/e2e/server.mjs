@@ -57,6 +57,7 @@ export class FixtureServer {
         this.journal = [...lines];
         this.folded = undefined;
         this.isAuthorized = true;
+        this.key = null;
         this.isOffline = false;
         this.canWrite = true;
         this.isBroken = false;
