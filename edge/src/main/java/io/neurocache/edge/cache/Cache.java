@@ -198,7 +198,7 @@ public final class Cache implements AutoCloseable {
         }
         if (leased && verdict == Verdict.CURRENT && head.asOfIndex() > cluster.appliedIndex()) {
             // The index is from the log of another cluster, to which this edge belonged before.
-            verdict = Verdict.UNKNOWN;
+            verdict = Verdict.PURGED;
         }
         count(verdict);
         boolean isCovered = leased || isRecentlyFilled(found, cacheRequest);
@@ -221,10 +221,7 @@ public final class Cache implements AutoCloseable {
         if (!isCovered && decision != HitDecision.SERVE_UNLEASED) {
             counters.unleased.increment();
         }
-        MissReason reason =
-                verdict == Verdict.CURRENT || verdict == Verdict.UNKNOWN
-                        ? MissReason.EXPIRED
-                        : MissReason.PURGED;
+        MissReason reason = verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED;
         act(decision, exchange, cacheRequest, attempts, found, reason);
     }
 
@@ -259,7 +256,7 @@ public final class Cache implements AutoCloseable {
         switch (verdict) {
             case CURRENT -> {}
             case SOFT_PURGED -> counters.foundSoftPurged.increment();
-            case UNKNOWN -> counters.foundUnknown.increment();
+
             case PURGED -> counters.foundPurged.increment();
         }
     }

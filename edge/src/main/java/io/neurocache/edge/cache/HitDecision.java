@@ -66,9 +66,7 @@ enum HitDecision {
         if (source == Source.NONE) {
             return withoutOrigin(verdict, reuse, leaseRule);
         }
-        if (verdict == Verdict.UNKNOWN) {
-            return validateStrictly(onlyIfCached);
-        }
+
         return switch (leaseRule) {
             case LEASED -> leased(reuse);
             case VALIDATE_FIRST -> validateStrictly(onlyIfCached);

@@ -320,8 +320,7 @@ public final class MissHandler {
         }
 
         private boolean isPurged(StaleResponse held) {
-            return held.head().verdict(cluster.activePurges(), key()).compareTo(Verdict.SOFT_PURGED)
-                    > 0;
+            return held.head().verdict(cluster.activePurges(), key()) == Verdict.PURGED;
         }
 
         private void error(OriginFailure failure, int status) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Hard purges of keys are not in the table, because applying one removes the object. The table
  * has an entry for each soft-purged key, tag and prefix, and two indexes for purges of everything.
  * If it is full, it drops the oldest entries and raises a floor: objects as of before the floor are
- * {@link Verdict#UNKNOWN}. A dropped purge therefore costs validations and nothing else.
+ * {@link Verdict#PURGED}, because an origin may confirm a purged response with 304.
  *
  * <p>Purges are applied by one thread, in log order. The other methods are safe from any thread.
  */
@@ -63,9 +63,8 @@ public final class ActivePurges {
         CURRENT,
         /** It is stale: validate it, or serve it where a stale response is allowed. */
         SOFT_PURGED,
-        /** It may have been purged: validate it before serving it. */
-        UNKNOWN,
-        /** It is purged and must not be served. */
+
+        /** It is purged, or may be: it must be neither served nor validated. */
         PURGED;
 
         private Verdict or(Verdict other) {
@@ -109,7 +108,7 @@ public final class ActivePurges {
                 verdict = verdict.or(prefix.epoch().of(asOfIndex));
             }
         }
-        return asOfIndex < floor ? verdict.or(Verdict.UNKNOWN) : verdict;
+        return asOfIndex < floor ? Verdict.PURGED : verdict;
     }
 
     private Verdict named(long name, long asOfIndex) {
@@ -134,7 +133,7 @@ public final class ActivePurges {
         last = Math.max(last, index);
     }
 
-    /** Makes objects as of before an index unknown, because purges up to there may be missing. */
+    /** Purges all objects as of before an index, because purges up to there may be missing. */
     public void markMissed(long index) {
         floor = Math.max(floor, index);
         last = Math.max(last, index);

@@ -139,6 +139,6 @@ final class FillDelivery {
 
     /** A soft purge does not forbid to serve a stale response. */
     private boolean isPurged() {
-        return purgeGuard.verdict().compareTo(Verdict.SOFT_PURGED) > 0;
+        return purgeGuard.verdict() == Verdict.PURGED;
     }
 }

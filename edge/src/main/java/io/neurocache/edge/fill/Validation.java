@@ -68,7 +68,7 @@ final class Validation implements AutoCloseable {
     boolean canReplace(int status) {
         // A hard purge during the fetch forbids that, a soft one does not.
         return StaleIfError.isFailure(status)
-                && purgeGuard.verdict().compareTo(Verdict.SOFT_PURGED) <= 0
+                && purgeGuard.verdict() != Verdict.PURGED
                 && stale.decide(
                                 StaleIfError.Kind.ERROR_RESPONSE,
                                 request.head(),

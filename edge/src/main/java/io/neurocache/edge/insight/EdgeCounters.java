@@ -96,9 +96,6 @@ public final class EdgeCounters {
     /** Lookups that found an object that a soft purge had made stale. */
     public final LongAdder foundSoftPurged = new LongAdder();
 
-    /** Lookups that found an object that may have been purged by a missed or dropped purge. */
-    public final LongAdder foundUnknown = new LongAdder();
-
     /** Requests whose object was validated or refused because there was no lease. */
     public final LongAdder unleased = new LongAdder();
 

@@ -320,19 +320,6 @@ public record Freshness(
                 source);
     }
 
-    /** Returns a copy that must be validated before each use and is never served stale. */
-    public Freshness requiringValidation() {
-        return new Freshness(
-                responseTimeMillis,
-                correctedInitialAgeMillis,
-                freshnessLifetimeMillis,
-                0,
-                0,
-                true,
-                true,
-                source);
-    }
-
     /** Writes {@link #ENCODED_BYTES} bytes at the buffer's position, big-endian. */
     public void writeTo(ByteBuffer buffer) {
         int flags =

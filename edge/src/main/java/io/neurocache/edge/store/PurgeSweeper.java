@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Frees the space of objects that purges of tags, prefixes or everything have covered. Without it
- * they would occupy space until they are requested or evicted. Objects that a purge made stale or
- * unknown get that written into their head. After a sweep, no object needs the purges from before
- * it, and a restart that does not know all of them loses nothing.
+ * they would occupy space until they are requested or evicted. Objects that a purge made stale get
+ * that written into their head. After a sweep, no object needs the purges from before it, and a
+ * restart that does not know all of them loses nothing.
  *
  * <p>A thread visits all objects, some at a time with pauses. One sweep serves all purges that came
  * before it, then the thread ends. The next purge starts the next sweep, at least 5 s after the
@@ -67,7 +67,7 @@ public final class PurgeSweeper implements AutoCloseable {
 
     /**
      * Returns the log index up to which no object needs a purge anymore: purged objects are freed,
-     * and stale or unknown ones are marked. Requests a sweep if there are later purges.
+     * and stale ones are marked. Requests a sweep if there are later purges.
      *
      * @param appliedIndex the applied log index
      */
@@ -190,7 +190,7 @@ public final class PurgeSweeper implements AutoCloseable {
         }
         return switch (head.verdict(activePurges, key)) {
             case CURRENT -> true;
-            case SOFT_PURGED, UNKNOWN -> variants.persistPurges(handle, key, activePurges, last);
+            case SOFT_PURGED -> variants.persistPurges(handle, key, activePurges, last);
             case PURGED -> {
                 if (slab.remove(handle)) {
                     store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));

@@ -195,7 +195,7 @@ public final class Variants {
 
     /**
      * Writes the effect of the purges up to an index into a stored response that they have made
-     * stale or unknown, so that the purges are no longer needed for it.
+     * stale, so that the purges are no longer needed for it.
      *
      * @return whether they are no longer needed
      */
@@ -212,7 +212,6 @@ public final class Variants {
                     switch (head.verdict(activePurges, cacheKey)) {
                         case CURRENT, PURGED -> freshness;
                         case SOFT_PURGED -> freshness.staleFrom(clock.millis());
-                        case UNKNOWN -> freshness.requiringValidation();
                     };
             if (updated.equals(freshness)) {
                 return true;

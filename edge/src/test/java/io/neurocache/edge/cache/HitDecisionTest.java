@@ -42,10 +42,6 @@ class HitDecisionTest {
         "SOFT_PURGED, stale, LEASED, false, VALIDATE",
         "SOFT_PURGED, swr, LEASED, false, SERVE_AND_REVALIDATE",
         "SOFT_PURGED, stale, SERVE, false, VALIDATE_STRICTLY",
-        "UNKNOWN, fresh, LEASED, false, VALIDATE_STRICTLY",
-        "UNKNOWN, swr, LEASED, false, VALIDATE_STRICTLY",
-        "UNKNOWN, fresh, SERVE, false, VALIDATE_STRICTLY",
-        "UNKNOWN, fresh, LEASED, true, GATEWAY_TIMEOUT",
     })
     void withAnOrigin(
             Verdict verdict,
@@ -67,8 +63,6 @@ class HitDecisionTest {
         "CURRENT, timeout, LEASED, GATEWAY_TIMEOUT",
         "CURRENT, fresh, FAIL, REJECT",
         "SOFT_PURGED, swr, LEASED, REMOVE",
-        "UNKNOWN, fresh, LEASED, REMOVE",
-        "UNKNOWN, fresh, FAIL, REMOVE",
     })
     void withoutAnOrigin(Verdict verdict, String http, LeaseRule leaseRule, HitDecision expected) {
         assertEquals(expected, HitDecision.of(verdict, reuse(http), leaseRule, Source.NONE, false));

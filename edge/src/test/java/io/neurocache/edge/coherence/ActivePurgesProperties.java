@@ -26,7 +26,7 @@ class ActivePurgesProperties {
         private long missed;
 
         Verdict of(long asOfIndex, String key, List<String> tags) {
-            Verdict worst = asOfIndex < missed ? Verdict.UNKNOWN : Verdict.CURRENT;
+            Verdict worst = asOfIndex < missed ? Verdict.PURGED : Verdict.CURRENT;
             for (AppliedPurge given : all) {
                 if (asOfIndex < given.index() && covers(given.order(), key, tags)) {
                     Verdict one = given.order().isSoft() ? Verdict.SOFT_PURGED : Verdict.PURGED;
@@ -105,7 +105,7 @@ class ActivePurgesProperties {
             for (String key : KEYS) {
                 Verdict right = model.of(asOfIndex, key, TAGS);
                 Verdict said = table.verdict(asOfIndex, key, NameHashes.tags(TAGS));
-                boolean safe = said == right || said == Verdict.UNKNOWN;
+                boolean safe = said == right || said == Verdict.PURGED;
                 boolean servesAtMostStale = right == Verdict.CURRENT || said != Verdict.CURRENT;
                 assertTrue(safe && servesAtMostStale, right + " became " + said);
             }

@@ -3,7 +3,6 @@ package io.neurocache.edge.coherence;
 import static io.neurocache.edge.coherence.ActivePurges.Verdict.CURRENT;
 import static io.neurocache.edge.coherence.ActivePurges.Verdict.PURGED;
 import static io.neurocache.edge.coherence.ActivePurges.Verdict.SOFT_PURGED;
-import static io.neurocache.edge.coherence.ActivePurges.Verdict.UNKNOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
@@ -111,10 +110,10 @@ class ActivePurgesTest {
     void missedPurgesMakeOlderObjectsUnknown() {
         table.markMissed(8);
 
-        assertEquals(UNKNOWN, ofCovered(7));
+        assertEquals(PURGED, ofCovered(7));
         assertEquals(CURRENT, ofCovered(8));
         table.markMissed(3);
-        assertEquals(UNKNOWN, ofCovered(7), "a floor does not fall");
+        assertEquals(PURGED, ofCovered(7), "a floor does not fall");
     }
 
     @Test
@@ -123,8 +122,8 @@ class ActivePurgesTest {
             table.apply(i, new Purge(Target.TAGS, List.of("t" + i), false));
         }
 
-        assertEquals(UNKNOWN, table.verdict(0, "k", tags("t1")), "forgotten");
-        assertEquals(UNKNOWN, table.verdict(0, "k", tags()), "who knows");
+        assertEquals(PURGED, table.verdict(0, "k", tags("t1")), "forgotten");
+        assertEquals(PURGED, table.verdict(0, "k", tags()), "who knows");
         assertEquals(PURGED, table.verdict(0, "k", tags("t101")));
         assertEquals(PURGED, table.verdict(90, "k", tags("t101")));
         assertEquals(CURRENT, table.verdict(90, "k", tags("t1")));
@@ -137,7 +136,7 @@ class ActivePurgesTest {
 
         for (String name : names) {
             Verdict verdict = table.verdict(4, "k", tags(name));
-            assertEquals(true, verdict == PURGED || verdict == UNKNOWN, name + ": " + verdict);
+            assertEquals(true, verdict == PURGED, name + ": " + verdict);
             assertEquals(CURRENT, table.verdict(5, "k", tags(name)));
         }
     }
@@ -152,7 +151,7 @@ class ActivePurgesTest {
 
         table.apply(258, new Purge(Target.PREFIX, List.of("p258/"), false));
 
-        assertEquals(UNKNOWN, table.verdict(1, "p2/x", tags()), "forgotten");
+        assertEquals(PURGED, table.verdict(1, "p2/x", tags()), "forgotten");
         assertEquals(CURRENT, table.verdict(2, "p2/x", tags()));
         assertEquals(PURGED, table.verdict(2, "p1/x", tags()), "used again since");
     }

@@ -264,19 +264,6 @@ class Rfc9111FreshnessTest {
     }
 
     @Test
-    void responsesToValidateAreNeverServedDirectlyOrStale() {
-        Freshness doubted =
-                freshness("Cache-Control", "max-age=60, stale-if-error=9, stale-while-revalidate=9")
-                        .requiringValidation();
-        assertTrue(doubted.isFresh(NOW));
-        assertFalse(doubted.isServable(NOW));
-        assertTrue(doubted.staleForbidden());
-        assertEquals(0, doubted.staleIfErrorSeconds());
-        assertEquals(0, doubted.staleWhileRevalidateSeconds());
-        assertEquals(doubted, doubted.requiringValidation());
-    }
-
-    @Test
     void noCacheIsNeverServedWithoutValidation() {
         Freshness noCache = freshness("Cache-Control", "max-age=60, no-cache");
         assertTrue(noCache.isFresh(NOW));

@@ -74,7 +74,7 @@ class PurgeSweeperIT {
 
     /** After the restart the edge has none of the purges. */
     @Test
-    void staleAndUnknownObjectsStaySoWithoutThePurges() throws Exception {
+    void staleAndPurgedObjectsStaySoWithoutThePurges() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.start()) {
             Routes routes = EdgeRig.routes(origin.origin().address());
             try (EdgeRig rig = rig(routes)) {
@@ -101,7 +101,7 @@ class PurgeSweeperIT {
                 }
                 assertTrue(EdgeRig.status(rig.get("/cache/other")).contains("hit"));
                 assertTrue(EdgeRig.status(rig.get("/cache/soft")).contains("fwd-status=304"));
-                assertTrue(EdgeRig.status(rig.get("/cache/doubtful")).contains("fwd-status=304"));
+                assertTrue(EdgeRig.status(rig.get("/cache/doubtful")).contains("fwd=uri-miss"));
                 assertTrue(EdgeRig.status(rig.get("/cache/soft")).contains("hit"));
                 assertTrue(EdgeRig.status(rig.get("/cache/doubtful")).contains("hit"));
                 assertEquals(before + 2, origin.requests());

@@ -138,10 +138,10 @@ class StoredHeadTest {
     @Test
     void withIndexChangesOnlyFreshnessAndIndex() {
         StoredHead old = StoredHead.of(encode(7, "Cache-Tag", "a", "X", "y"));
-        StoredHead withIndex = StoredHead.of(old.withIndex(FRESH.requiringValidation(), 9));
+        StoredHead withIndex = StoredHead.of(old.withIndex(FRESH.staleFrom(0), 9));
 
         assertEquals(9, withIndex.asOfIndex());
-        assertEquals(FRESH.requiringValidation(), withIndex.freshness());
+        assertEquals(FRESH.staleFrom(0), withIndex.freshness());
         assertArrayEquals(old.tags(), withIndex.tags());
         assertEquals(old.fields(), withIndex.fields());
         assertEquals(203, withIndex.status());

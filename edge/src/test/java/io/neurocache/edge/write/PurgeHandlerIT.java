@@ -139,7 +139,7 @@ class PurgeHandlerIT {
     }
 
     @Test
-    void anUnknownObjectIsValidatedAndNeverReplacesAnError() throws Exception {
+    void whatMayBePurgedIsFetchedWithoutValidatorsAndNeverReplacesAnError() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.start();
                 EdgeRig rig = rig(origin)) {
             origin.adds(
@@ -149,17 +149,17 @@ class PurgeHandlerIT {
             rig.get("/cache/other");
             rig.cluster().missed();
 
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd-status=304"));
+            assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd=uri-miss"));
             assertTrue(EdgeRig.status(rig.get(PATH)).contains("hit"));
             origin.fails();
             assertEquals(503, rig.get("/cache/other").statusCode());
-            assertEquals(2, rig.edge().counters().foundUnknown.sum());
+            assertEquals(2, rig.edge().counters().foundPurged.sum());
             assertEquals(0, rig.edge().counters().servedStale.sum());
         }
     }
 
     @Test
-    void aStaleOrUnknownObjectWithoutAnOriginIsRemoved() throws Exception {
+    void aStaleOrPossiblyPurgedObjectWithoutAnOriginIsRemoved() throws Exception {
         try (EdgeRig rig =
                 EdgeRig.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
             rig.send("PUT", "/cache/img/a", "a");
@@ -175,7 +175,7 @@ class PurgeHandlerIT {
     }
 
     @Test
-    void anObjectWithTheIndexOfAnotherLogIsValidated() throws Exception {
+    void anObjectWithTheIndexOfAnotherLogIsPurged() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.start()) {
             try (EdgeRig rig = rig(origin)) {
                 for (int i = 0; i < 5; i++) {
@@ -184,7 +184,7 @@ class PurgeHandlerIT {
                 rig.get(PATH);
             }
             try (EdgeRig rig = rig(origin)) {
-                assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd-status=304"));
+                assertEquals("v002", rig.get(PATH).body());
                 assertTrue(EdgeRig.status(rig.get(PATH)).contains("hit"));
             }
         }

@@ -72,8 +72,7 @@ public final class CacheUpdates implements CacheListener {
         isStarted = true;
         if (unknownIndex > settledIndex) {
             LOG.info(
-                    "purges up to index {} are unknown: older cached responses are revalidated"
-                            + " before use",
+                    "purges up to index {} are unknown: older cached responses are purged",
                     unknownIndex);
             activePurges.markMissed(unknownIndex);
         }

@@ -320,10 +320,7 @@ public final class NodeMetrics implements AutoCloseable {
                 "purged_soft_found",
                 "Requests that found a soft-purged object.",
                 counters.foundSoftPurged);
-        cache.counter(
-                "doubtful_found",
-                "Requests that found an object that an unknown purge may cover.",
-                counters.foundUnknown);
+
         cache.counter(
                 "superseded",
                 "Responses not stored because of a purge during the fetch.",

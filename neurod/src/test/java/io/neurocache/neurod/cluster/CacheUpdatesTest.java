@@ -84,7 +84,7 @@ class CacheUpdatesTest {
     void anUnknownPurgeMayCoverAnythingOlder() {
         CacheUpdates updates = updates(5);
         updates.restored(9, List.of(), 7);
-        assertEquals(Verdict.UNKNOWN, cluster.activePurges().verdict(6, "k", new long[0]));
+        assertEquals(Verdict.PURGED, cluster.activePurges().verdict(6, "k", new long[0]));
         assertEquals(Verdict.CURRENT, cluster.activePurges().verdict(7, "k", new long[0]));
     }
 
@@ -121,6 +121,6 @@ class CacheUpdatesTest {
         assertTrue(updates.purged(purge(4, EdgeRequest.Purge.Target.KEYS, "there")));
         updates.restored(9, List.of(purge(6, EdgeRequest.Purge.Target.KEYS, "b")), 5);
         assertEquals(List.of("4 [there]", "6 [b]"), applied);
-        assertEquals(Verdict.UNKNOWN, cluster.activePurges().verdict(4, "k", new long[0]));
+        assertEquals(Verdict.PURGED, cluster.activePurges().verdict(4, "k", new long[0]));
     }
 }

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * An origin with versioned objects. {@code /group/name} returns the version number, fresh for an
- * hour and tagged {@code tag-group-name} and {@code tag-group}. Safe from any thread.
+ * hour and tagged {@code tag-group-name} and {@code tag-group}. Its validator does not change with
+ * the version, and every validation gets a 304. Safe from any thread.
  */
 final class VersionedOrigin implements AutoCloseable {
     private final HttpServer server;
@@ -61,6 +62,12 @@ final class VersionedOrigin implements AutoCloseable {
         exchange.getResponseHeaders().add("Cache-Control", "max-age=3600");
         exchange.getResponseHeaders()
                 .add("Cache-Tag", tag + ", " + tag.substring(0, tag.lastIndexOf('-')));
+        exchange.getResponseHeaders().add("ETag", "\"constant\"");
+        if (exchange.getRequestHeaders().containsKey("If-None-Match")) {
+            exchange.sendResponseHeaders(304, -1);
+            exchange.close();
+            return;
+        }
         exchange.sendResponseHeaders(200, body.length);
         try (OutputStream out = exchange.getResponseBody()) {
             out.write(body);

@@ -204,7 +204,7 @@ enum EdgeBug {
             100,
             edit(
                     "edge/coherence/ActivePurges.java",
-                    "return asOfIndex < floor ? verdict.or(Verdict.UNKNOWN) : verdict;",
+                    "return asOfIndex < floor ? Verdict.PURGED : verdict;",
                     "return verdict;")),
     PURGES_OF_A_SNAPSHOT_ARE_ACKNOWLEDGED_LATE(
             2_000,
