@@ -101,11 +101,6 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         stream.pipeline().addLast(new Http3StreamHandler(streams, stream, buffers));
     }
 
-    /** Charges what the QUIC library holds now. */
-    void measure() {
-        buffers.measure(System.nanoTime());
-    }
-
     private void countControlFrame() {
         streams.waste().count(System.nanoTime());
     }
@@ -137,11 +132,13 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
+        serverContext.memory.quicMemory().add(buffers);
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
+        serverContext.memory.quicMemory().remove(buffers);
         streams.share().close();
     }
 

@@ -61,11 +61,15 @@ public final class MemoryBudget {
     private final IdentityHashMap<EventExecutor, Loop> loops = new IdentityHashMap<>();
     private final EventLoop quicLoop;
     private final Budget quicBytes;
+    private final QuicMemory quicMemory;
 
     MemoryBudget(ServerLimits limits, IoThreads threads, ServerCounters counters, long maxRelays) {
         capacityBytes = limits.memoryBytes();
         quicLoop = threads.group().next();
         quicBytes = new Budget(capacityBytes - tcpBytes(capacityBytes));
+        quicMemory =
+                new QuicMemory(
+                        quicBytes.available(), () -> NativeHeap.usedBytes() - usedTcpBytes());
         int count = threads.count();
         for (EventExecutor executor : threads.group()) {
             var bytes = new Budget(tcpBytes(capacityBytes) / count);
@@ -111,7 +115,11 @@ public final class MemoryBudget {
 
     /** Returns the bytes that are charged. Does not wait for the loops, so it may lag a moment. */
     public long usedBytes() {
-        return quicBytes.used() + loops.values().stream().mapToLong(l -> l.bytes.used()).sum();
+        return quicBytes.used() + usedTcpBytes();
+    }
+
+    private long usedTcpBytes() {
+        return loops.values().stream().mapToLong(l -> l.bytes.used()).sum();
     }
 
     /** Returns the charge for a request. Its handler may make one copy of the text. */
@@ -137,8 +145,8 @@ public final class MemoryBudget {
         return quicLoop;
     }
 
-    long quicCapacityBytes() {
-        return capacityBytes - tcpBytes(capacityBytes);
+    QuicMemory quicMemory() {
+        return quicMemory;
     }
 
     /**

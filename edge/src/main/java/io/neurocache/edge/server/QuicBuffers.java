@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicConnectionStats;
@@ -15,8 +16,16 @@ import io.neurocache.edge.server.MemoryBudget.Share;
  *   <li>Output: what is not acknowledged, which is at most the congestion window. It counts as
  *       acknowledged if nothing had to be sent again for a while after the last write.
  * </ul>
+ *
+ * <p>A hostile client can make input cost much more. {@link QuicMemory} adds a surcharge for that.
  */
 final class QuicBuffers {
+    /** No byte of input takes more memory: a STREAM frame has at least five bytes. */
+    static final int MAX_AMPLIFICATION = 48;
+
+    /** The shortest header, with the connection ID, and the authentication tag. */
+    private static final int PACKET_OVERHEAD_BYTES = 2 + Quic.MAX_CONN_ID_LEN + 16;
+
     /** The state of a connection, with TLS and HTTP/3. */
     private static final int CONNECTION_BYTES = 64 << 10;
 
@@ -31,7 +40,9 @@ final class QuicBuffers {
     private long readBytes;
     private long writtenBytes;
     private long balanceSeen;
+    private long unreadBytes;
     private long inputBytes;
+    private long surchargeBytes;
     private long outputBytes;
     private long lastWriteNanos;
     private long retransmittedAtLastWrite;
@@ -66,6 +77,8 @@ final class QuicBuffers {
         long balance = stats.recvBytes() - readBytes - readBytes / 8 - stats.sentBytes() / 16;
         inputBytes = Math.max(0, inputBytes + balance - balanceSeen);
         balanceSeen = balance;
+        unreadBytes =
+                Math.max(0, stats.recvBytes() - PACKET_OVERHEAD_BYTES * stats.recv() - readBytes);
         if (writtenBytes > 0) {
             QuicConnectionPathStats path = channel.collectPathStats(0).getNow();
             outputBytes =
@@ -79,6 +92,30 @@ final class QuicBuffers {
                 && stats.streamRetransBytes() == retransmittedAtLastWrite) {
             outputBytes = 0;
         }
-        share.measured(inputBytes + outputBytes);
+        surcharge(surchargeBytes);
+    }
+
+    /** Returns the charge without the surcharge, as of the last measurement. */
+    long estimatedBytes() {
+        return CONNECTION_BYTES + inputBytes + outputBytes;
+    }
+
+    /** Returns the most that the library can hold for input, whatever the client has sent. */
+    long maxInputBytes() {
+        return MAX_AMPLIFICATION * unreadBytes;
+    }
+
+    /**
+     * Returns the connection's weight in a surcharge. Input that passes for acknowledgments counts
+     * too, but little, or long downloads would pay for an attack.
+     */
+    long weight() {
+        return inputBytes + unreadBytes / MAX_AMPLIFICATION;
+    }
+
+    /** Replaces the surcharge. */
+    void surcharge(long bytes) {
+        surchargeBytes = Math.min(bytes, maxInputBytes());
+        share.measured(inputBytes + outputBytes + surchargeBytes);
     }
 }

@@ -122,26 +122,13 @@ final class QuicListener {
         Http3Connection.addTo(channel, serverContext);
     }
 
-    /**
-     * Has all connections measured whenever so much has been received that the library may hold a
-     * noticeable part of the budget more.
-     */
+    /** Counts what arrives, before the library gets it. */
     private final class Traffic extends ChannelInboundHandlerAdapter {
-        private final long stepBytes = serverContext.memory.quicCapacityBytes() / 16;
-        private long receivedBytes;
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object datagram) {
-            receivedBytes += ((DatagramPacket) datagram).content().readableBytes();
-            if (receivedBytes > stepBytes) {
-                receivedBytes = 0;
-                for (Channel channel : connections) {
-                    Http3Connection connection = channel.pipeline().get(Http3Connection.class);
-                    if (connection != null) {
-                        connection.measure();
-                    }
-                }
-            }
+            int bytes = ((DatagramPacket) datagram).content().readableBytes();
+            serverContext.memory.quicMemory().received(bytes, System.nanoTime());
             ctx.fireChannelRead(datagram);
         }
     }

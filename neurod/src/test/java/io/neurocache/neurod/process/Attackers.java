@@ -37,9 +37,11 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connections from a range of loopback addresses that make a node hold memory, and never read.
@@ -55,15 +57,12 @@ final class Attackers implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final SslContext tls;
-    private final QuicSslContext quic =
-            QuicSslContextBuilder.forClient()
-                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                    .applicationProtocols(Http3.supportedApplicationProtocols())
-                    .build();
+
     private final InetSocketAddress server;
     private final int addresses;
     private final List<Runnable> http3Requests = new ArrayList<>();
     private final ChannelGroup http3Connections = new DefaultChannelGroup(group.next());
+    private final List<QuicFragments> fragments = new ArrayList<>();
     private int opened;
 
     Attackers(InetSocketAddress server, int addresses) throws SSLException {
@@ -124,8 +123,22 @@ final class Attackers implements AutoCloseable {
                                         && channel.pipeline().remove(handler) != null);
     }
 
-    /** Opens an HTTP/3 connection for as many large requests as it may have, none of which ends. */
-    void sendOverHttp3(String method, String path, ByteBuf body) throws InterruptedException {
+    /** Opens an HTTP/3 connection and sends fragments of a stream that can never be read. */
+    void sendFragments() throws InterruptedException, GeneralSecurityException {
+        var sender = new QuicFragments();
+        if (connectQuic(sender) != null) {
+            sender.send(server);
+            fragments.add(sender);
+        }
+    }
+
+    private @Nullable QuicChannel connectQuic(QuicFragments tap) throws InterruptedException {
+        QuicSslContext quic =
+                QuicSslContextBuilder.forClient()
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .applicationProtocols(Http3.supportedApplicationProtocols())
+                        .keylog(tap)
+                        .build();
         ChannelHandler codec =
                 Http3.newQuicClientCodecBuilder()
                         .sslContext(quic)
@@ -141,6 +154,7 @@ final class Attackers implements AutoCloseable {
                         .bind(nextAddress())
                         .sync()
                         .channel();
+        udp.pipeline().addFirst(tap);
         Future<QuicChannel> connecting =
                 QuicChannel.newBootstrap(udp)
                         .handler(new Http3ClientConnectionHandler())
@@ -148,11 +162,20 @@ final class Attackers implements AutoCloseable {
                         .remoteAddress(server)
                         .connect();
         if (!connecting.await(DEADLINE_SECONDS, SECONDS) || !connecting.isSuccess()) {
-            return;
+            return null;
         }
         QuicChannel connection = connecting.getNow();
         connection.pipeline().addLast(new Discard());
         http3Connections.add(connection);
+        return connection;
+    }
+
+    /** Opens an HTTP/3 connection for as many large requests as it may have, none of which ends. */
+    void sendOverHttp3(String method, String path, ByteBuf body) throws InterruptedException {
+        QuicChannel connection = connectQuic(new QuicFragments());
+        if (connection == null) {
+            return;
+        }
 
         Http3Headers head =
                 new DefaultHttp3Headers()
@@ -228,7 +251,10 @@ final class Attackers implements AutoCloseable {
 
     /** Closes all connections. */
     @Override
-    public void close() {
+    public void close() throws GeneralSecurityException {
+        for (QuicFragments sender : fragments) {
+            sender.end(server);
+        }
 
         for (Channel connection : http3Connections) {
             connection.close().awaitUninterruptibly();

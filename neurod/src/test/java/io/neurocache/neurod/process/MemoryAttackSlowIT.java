@@ -92,6 +92,7 @@ final class MemoryAttackSlowIT {
         ByteBuf body = text("x".repeat(200_000));
         String download = "GET /large HTTP/1.1\r\nHost: a\r\n\r\n";
         return List.of(
+                new Attack("HTTP/3 fragments of one byte", 6, Attackers::sendFragments),
                 new Attack(
                         "HTTP/3 heads",
                         30,
