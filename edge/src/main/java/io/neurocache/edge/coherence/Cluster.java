@@ -1,5 +1,6 @@
 package io.neurocache.edge.coherence;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -40,7 +41,7 @@ public interface Cluster {
 
     /**
      * Submits a purge. When the outcome is {@link Outcome.Done}, every edge of the cluster has
-     * applied it or serves nothing without validation.
+     * applied it or serves nothing from its cache.
      *
      * @param callback called once, on any thread, within a bounded time
      */
@@ -60,12 +61,41 @@ public interface Cluster {
         record Done(long index, boolean isFound) implements Outcome {}
 
         /**
+         * It is committed, and every edge applies it when it is reached. Until then, some may serve
+         * the old content.
+         *
+         * @param isFound as for {@link Done}, of the edges that have applied it
+         * @param nodes at least one, ordered by id
+         */
+        record Pending(long index, boolean isFound, List<PendingNode> nodes) implements Outcome {
+            /** Returns the outcome for uploads, which no edge serves without a lease. */
+            public Outcome ofUploads() {
+                List<PendingNode> leased =
+                        nodes.stream()
+                                .filter(each -> each.leaseMillis() > 0)
+                                .map(each -> new PendingNode(each.node(), each.leaseMillis(), 0))
+                                .toList();
+                return leased.isEmpty()
+                        ? new Done(index, isFound)
+                        : new Pending(index, isFound, leased);
+            }
+        }
+
+        /**
          * It failed or has not been confirmed. It may still take effect later.
          *
          * @param message an explanation for the client
          */
         record Unknown(Reason reason, String message) implements Outcome {}
     }
+
+    /**
+     * A node that has not acknowledged a purge.
+     *
+     * @param leaseMillis for how long it may still hold a lease
+     * @param staleMillis for how long after that it may serve responses of origins
+     */
+    record PendingNode(int node, long leaseMillis, long staleMillis) {}
 
     /** Why a purge was not confirmed. */
     enum Reason {

@@ -3,11 +3,15 @@ package io.neurocache.edge.write;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,12 +26,15 @@ final class ClusterCommands {
     private final ObjectCatalog objectCatalog;
     private final Supplier<Routes> routes;
     private final SyntheticResponses syntheticResponses;
+    private final Clock clock;
 
     ClusterCommands(
             Cluster cluster,
             ObjectCatalog objectCatalog,
             Supplier<Routes> routes,
-            SyntheticResponses syntheticResponses) {
+            SyntheticResponses syntheticResponses,
+            Clock clock) {
+        this.clock = clock;
         this.routes = routes;
         this.cluster = cluster;
         this.objectCatalog = objectCatalog;
@@ -40,7 +47,7 @@ final class ClusterCommands {
      * @param done called with the outcome on the exchange's event loop, even if the client has
      *     disconnected
      */
-    void purge(Exchange exchange, Purge purge, Consumer<Cluster.Outcome> done) {
+    void purge(Exchange exchange, Purge purge, Consumer<Outcome> done) {
         Routes active = routes.get();
         List<Purge> parts =
                 switch (purge.target()) {
@@ -64,29 +71,32 @@ final class ClusterCommands {
         purge(parts, false, onEventLoop(exchange, done));
     }
 
-    /** Submits purges one after another, until one fails. */
-    private void purge(List<Purge> parts, boolean wasFound, Consumer<Cluster.Outcome> done) {
+    /** Submits purges one after another, until one fails. The last one confirms all. */
+    private void purge(List<Purge> parts, boolean wasFound, Consumer<Outcome> done) {
         List<Purge> rest = parts.subList(1, parts.size());
         cluster.purge(
                 parts.getFirst(),
                 outcome -> {
-                    if (!(outcome instanceof Cluster.Outcome.Done(long index, boolean isFound))) {
-                        done.accept(outcome);
-                    } else if (rest.isEmpty()) {
-                        done.accept(new Cluster.Outcome.Done(index, wasFound || isFound));
-                    } else {
-                        purge(rest, wasFound || isFound, done);
+                    switch (outcome) {
+                        case Outcome.Done part when !rest.isEmpty() ->
+                                purge(rest, wasFound || part.isFound(), done);
+                        case Outcome.Pending part when !rest.isEmpty() ->
+                                purge(rest, wasFound || part.isFound(), done);
+                        case Outcome.Done(long index, boolean isFound) ->
+                                done.accept(new Outcome.Done(index, wasFound || isFound));
+                        case Outcome.Pending(long index, boolean isFound, var nodes) ->
+                                done.accept(new Outcome.Pending(index, wasFound || isFound, nodes));
+                        case Outcome.Unknown _ -> done.accept(outcome);
                     }
                 });
     }
 
     /** Replaces all objects under a key by one on this edge. Calls back like {@link #purge}. */
-    void supersede(Exchange exchange, ObjectCatalog.Held held, Consumer<Cluster.Outcome> done) {
+    void supersede(Exchange exchange, ObjectCatalog.Held held, Consumer<Outcome> done) {
         objectCatalog.supersede(held, onEventLoop(exchange, done));
     }
 
-    private static Consumer<Cluster.Outcome> onEventLoop(
-            Exchange exchange, Consumer<Cluster.Outcome> done) {
+    private static Consumer<Outcome> onEventLoop(Exchange exchange, Consumer<Outcome> done) {
         return outcome -> {
             if (exchange.eventLoop().inEventLoop()) {
                 done.accept(outcome);
@@ -106,8 +116,25 @@ final class ClusterCommands {
         }
     }
 
+    /** Responds 202 with the nodes that may still serve what a purge or PUT has replaced. */
+    void respondPending(Exchange exchange, Outcome.Pending pending) {
+        long now = clock.millis();
+        StringJoiner nodes = new StringJoiner(",");
+        for (Cluster.PendingNode each : pending.nodes()) {
+            long until = Math.ceilDiv(now + each.leaseMillis() + each.staleMillis(), 1000);
+            nodes.add(
+                    "{\"node\":"
+                            + each.node()
+                            + ",\"until\":\""
+                            + Instant.ofEpochSecond(until)
+                            + "\"}");
+        }
+        syntheticResponses.json(
+                exchange, 202, "{\"index\":" + pending.index() + ",\"pending\":[" + nodes + "]}");
+    }
+
     /** Responds that a purge or PUT failed or that its outcome is unknown. */
-    void respondUnconfirmed(Exchange exchange, Cluster.Outcome.Unknown outcome) {
+    void respondUnconfirmed(Exchange exchange, Outcome.Unknown outcome) {
         String consequence =
                 switch (outcome.reason()) {
                     case NO_LEADER, TIMEOUT -> "The outcome is unknown: try again.";

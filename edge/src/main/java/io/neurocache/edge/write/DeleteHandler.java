@@ -58,6 +58,8 @@ final class DeleteHandler {
                     shared.responses().text(exchange, 404, "No such object is cached.");
                 }
             }
+            case Cluster.Outcome.Pending pending ->
+                    shared.commands().respondPending(exchange, pending);
             case Cluster.Outcome.Unknown unknown ->
                     shared.commands().respondUnconfirmed(exchange, unknown);
         }

@@ -65,7 +65,7 @@ public final class ObjectApi {
                         objects.stagedPuts(),
                         new KeyLocks(limits.maxWaiters()),
                         cluster,
-                        new ClusterCommands(cluster, objectCatalog, routes, responses),
+                        new ClusterCommands(cluster, objectCatalog, routes, responses, clock),
                         responses,
                         observer,
                         counters,

@@ -52,6 +52,8 @@ final class PurgeHandler {
                                     exchange,
                                     200,
                                     "{\"index\":" + index + ",\"found\":" + isFound + "}");
+            case Cluster.Outcome.Pending pending ->
+                    shared.commands().respondPending(exchange, pending);
             case Cluster.Outcome.Unknown unknown ->
                     shared.commands().respondUnconfirmed(exchange, unknown);
         }

@@ -62,10 +62,13 @@ public final class PurgeMethod {
                         exchange,
                         purge,
                         outcome -> {
-                            if (outcome instanceof Cluster.Outcome.Unknown unknown) {
-                                shared.commands().respondUnconfirmed(exchange, unknown);
-                            } else {
-                                shared.responses().text(exchange, 200, "Purged.");
+                            switch (outcome) {
+                                case Cluster.Outcome.Done _ ->
+                                        shared.responses().text(exchange, 200, "Purged.");
+                                case Cluster.Outcome.Pending pending ->
+                                        shared.commands().respondPending(exchange, pending);
+                                case Cluster.Outcome.Unknown unknown ->
+                                        shared.commands().respondUnconfirmed(exchange, unknown);
                             }
                         });
     }

@@ -216,7 +216,10 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private void onPurged(Cluster.Outcome outcome) {
         switch (outcome) {
-            case Cluster.Outcome.Done(long index, boolean isFound) -> publish(index, isFound);
+            case Cluster.Outcome.Done(long index, boolean isFound) ->
+                    publish(outcome, index, isFound);
+            case Cluster.Outcome.Pending(long index, boolean isFound, var _) ->
+                    publish(outcome, index, isFound);
             case Cluster.Outcome.Unknown unknown -> {
                 boolean isRejected =
                         switch (unknown.reason()) {
@@ -235,7 +238,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
     }
 
-    private void publish(long index, boolean isFound) {
+    private void publish(Cluster.Outcome outcome, long index, boolean isFound) {
         ActivePurges activePurges = shared.cluster().activePurges();
         Variants.Put put = shared.variants().put(staged, meta(index), key, index, activePurges);
         if (put == Variants.Put.NO_SPACE) {
@@ -246,12 +249,12 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         releaseAll();
         phase = Phase.DONE;
         switch (put) {
-            case CREATED -> stored(isFound ? 204 : 201);
-            case REPLACED -> stored(204);
+            case CREATED -> stored(outcome, isFound ? 204 : 201);
+            case REPLACED -> stored(outcome, 204);
             case SUPERSEDED -> {
                 // Published and purged again by a later purge than its own.
                 shared.counters().superseded.increment();
-                respond(isFound ? 204 : 201);
+                respond(outcome, isFound ? 204 : 201);
             }
             case NO_SPACE -> noSpace();
         }
@@ -265,16 +268,20 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         shared.keyLocks().unlock(key);
     }
 
-    private void stored(int status) {
+    private void stored(Cluster.Outcome outcome, int status) {
         shared.counters().stored.increment();
         long micros = Math.max(0, (System.nanoTime() - startNanos) / 1_000);
         CacheObserver.FillInfo how =
                 new CacheObserver.FillInfo(writer.written(), CacheObserver.FillInfo.CLIENT, micros);
         shared.observer().stored(key, CacheObserver.NO_ID, how);
-        respond(status);
+        respond(outcome, status);
     }
 
-    private void respond(int status) {
+    private void respond(Cluster.Outcome outcome, int status) {
+        if (outcome instanceof Cluster.Outcome.Pending pending) {
+            shared.commands().respondPending(exchange, pending);
+            return;
+        }
         String tag = Objects.requireNonNull(storedFields.first("ETag"));
         shared.responses().empty(exchange, status, Fields.of("ETag", tag));
     }

@@ -2,9 +2,11 @@ package io.neurocache.edge.write;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
+import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.Await;
@@ -71,6 +73,21 @@ class OrderedPutIT {
 
         held.answer().accept(done);
         assertEquals(204, status(put));
+        assertEquals("new", rig.get(PATH).body());
+    }
+
+    @Test
+    void aPendingPutIsPublishedAndNamesTheNodesThatItWaitsFor() throws Exception {
+        rig.cluster().holdPurges();
+        CompletableFuture<HttpResponse<String>> put = put("new");
+        FakeCluster.Held held = rig.cluster().nextHeld();
+        long index = rig.cluster().applied(held).index();
+        held.answer()
+                .accept(new Outcome.Pending(index, true, List.of(new PendingNode(7, 8000, 0))));
+
+        assertEquals(202, status(put));
+        String body = put.get().body();
+        assertTrue(body.startsWith("{\"index\":11,\"pending\":[{\"node\":7,\"until\":\"20"), body);
         assertEquals("new", rig.get(PATH).body());
     }
 
