@@ -35,6 +35,7 @@ module io.neurocache.edge {
     exports io.neurocache.edge.client;
     exports io.neurocache.edge.coherence;
     exports io.neurocache.edge.config;
+    exports io.neurocache.edge.environment;
     exports io.neurocache.edge.eviction;
     exports io.neurocache.edge.exchange;
     exports io.neurocache.edge.explain;

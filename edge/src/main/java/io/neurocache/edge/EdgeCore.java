@@ -1,6 +1,7 @@
 package io.neurocache.edge;
 
 import io.netty.channel.EventLoopGroup;
+import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.Invalidator;
@@ -16,27 +17,62 @@ import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.LocalCache;
+import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.eviction.EvictionPolicy;
+import io.neurocache.edge.eviction.ObjectWords;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.explain.RequestHistory;
+import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.fill.ActiveFills;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.reporting.CatalogReporter;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredObjects;
+import io.neurocache.edge.tls.PeerKey;
+import io.neurocache.edge.traffic.TrafficRecorder;
+import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.edge.write.ObjectApi;
-import java.time.Clock;
+import io.neurocache.slab.RecoveryReport;
+import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.SlabMap;
+import io.neurocache.slab.SlabStats;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The request handling of an edge, without its sockets.
+ * An edge without its sockets: the slab, the cache, the handlers of requests and the background
+ * work. {@link Edge} adds the servers and clients. A simulation passes its own {@link Outside}.
  *
  * <p>Safe from any thread.
  */
-final class EdgeCore implements AutoCloseable {
+public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
+    private final EdgeEnvironment environment;
+    private final Cluster cluster;
+    private final ObjectCatalog objectCatalog;
+    private final EdgeCounters counters = new EdgeCounters();
+    private final ResponseStore store;
+    private final StoredObjects objects;
+    private final AccessControl accessControl;
+    private final TrafficRecorder traffic;
     private final AtomicReference<Routes> routes = new AtomicReference<>(Routes.NONE);
     private final SyntheticResponses responses;
     private final RouteGate gate;
@@ -50,31 +86,68 @@ final class EdgeCore implements AutoCloseable {
     private final Prefetcher prefetcher;
     private final UrlExplainer explainer;
     private final ObjectApi objectApi;
+    private volatile boolean isServing;
+    private volatile @Nullable CatalogReporter catalogReporter;
 
     /**
-     * Assembles the parts. The caller keeps ownership of what it passes.
+     * Where an edge keeps its objects.
+     *
+     * @param policy creates the eviction policy, given the words that the slab keeps for each
+     *     object
+     */
+    public record Storage(SlabConfig slab, Function<ObjectWords, EvictionPolicy> policy) {}
+
+    /**
+     * All that differs between production and a simulation. The caller closes it.
      *
      * @param loops run prefetches
-     * @param cluster provides purges and the lease
-     * @param objectCatalog lists the cluster's cached objects
-     * @param clock the wall clock for ages and dates
      */
-    EdgeCore(
-            StoredObjects objects,
-            OriginClient origins,
-            PeerClient peers,
+    public record Outside(
+            EdgeEnvironment environment,
             EventLoopGroup loops,
+            OriginClient origins,
+            PeerClient peers) {}
+
+    /**
+     * Opens the slab and recovers its objects. From then on {@link #apply} accepts purges.
+     *
+     * @param cluster coordinates purges with the other edges. The caller passes its purges to
+     *     {@link #apply} and closes it before the edge
+     * @param objectCatalog which edge of the cluster has which object
+     * @throws IOException when the slab cannot be opened
+     */
+    public EdgeCore(
+            EdgeConfig config,
+            Storage storage,
+            Outside outside,
             Cluster cluster,
             ObjectCatalog objectCatalog,
-            CacheObserver observer,
-            EdgeCounters counters,
-            Limits limits,
-            Clock clock) {
+            EdgeObservers observers)
+            throws IOException {
+        this.environment = outside.environment();
+        this.cluster = cluster;
+        this.objectCatalog = objectCatalog;
+        Limits limits = config.limits();
+        EdgeClock clock = environment.clock();
+        CacheObserver observer = observers.cache();
+        traffic = new TrafficRecorder(observers.responses());
+        accessControl = AccessControl.of(config.token(), config.listen().isLoopback(), clock);
+        store =
+                ResponseStore.open(
+                        storage.slab(), storage.policy(), observers.evictions(), counters);
+        objects = new StoredObjects(store, counters, limits.maxVariants(), environment);
         responses = new SyntheticResponses(clock);
-        gate = new RouteGate(responses);
-        upstreams = new UpstreamSelector(origins, peers, objectCatalog, cluster, counters);
+        gate = new RouteGate(responses, environment);
+        upstreams =
+                new UpstreamSelector(
+                        outside.origins(),
+                        outside.peers(),
+                        objectCatalog,
+                        cluster,
+                        counters,
+                        environment);
         upstreamRequests = new UpstreamRequestBuilder(upstreams::pseudonym);
-        compressor = new Compressor(objects, cluster, counters);
+        compressor = new Compressor(objects, cluster, counters, environment);
         RequestHistory history = new RequestHistory();
         explainer = new UrlExplainer(objects, cluster, routes::get, history, clock);
         activeFills =
@@ -94,10 +167,11 @@ final class EdgeCore implements AutoCloseable {
         Responder responder = new Responder(clock, counters, upstreams::self);
         passThrough =
                 new PassThrough(
-                        origins,
+                        outside.origins(),
                         upstreamRequests,
                         activeFills,
-                        new Invalidator(objects.variants(), cluster, objectCatalog, routes::get),
+                        new Invalidator(
+                                objects.variants(), cluster, objectCatalog, routes::get, clock),
                         responses,
                         notifier,
                         counters,
@@ -127,11 +201,17 @@ final class EdgeCore implements AutoCloseable {
                         notifier,
                         compressor,
                         counters,
-                        clock);
+                        environment);
         inspector = new StoredObjectInspector(objects, cluster, activeFills, routes::get, clock);
         prefetcher =
                 new Prefetcher(
-                        activeFills, upstreams, inspector, routes::get, observer, counters, loops);
+                        activeFills,
+                        upstreams,
+                        inspector,
+                        routes::get,
+                        observer,
+                        counters,
+                        outside.loops());
         objectApi =
                 new ObjectApi(
                         objects,
@@ -142,14 +222,23 @@ final class EdgeCore implements AutoCloseable {
                         observer,
                         counters,
                         limits,
-                        clock);
+                        environment);
     }
 
     /**
-     * Returns a handler for all requests.
+     * Starts the background work, and returns the handler for all requests.
      *
+     * @param key identifies this edge to its peers
      * @param operations handles health, metrics, events, the dashboard and its API
      */
+    public ExchangeHandler serve(PeerKey key, ExchangeHandler operations) {
+        Check.state(!isServing, "the edge is already serving");
+        upstreams.replaceKey(key);
+        objects.startSweeper(cluster.activePurges());
+        isServing = true;
+        return handler(accessControl, operations);
+    }
+
     EdgeHandler handler(AccessControl accessControl, ExchangeHandler operations) {
         return new EdgeHandler(
                 routes::get,
@@ -165,41 +254,189 @@ final class EdgeCore implements AutoCloseable {
                 operations);
     }
 
-    /** Returns the active routes. */
-    Routes routes() {
-        return routes.get();
+    /**
+     * Resolves PUTs that were in progress when the previous process ended: publishes those that the
+     * cluster committed. Any that stay undecided are resolved in the background after {@link
+     * #startReporting}. Call it before {@link #serve}, while the node holds a lease.
+     *
+     * @return whether the catalog replied in time
+     */
+    public boolean resolveStagedPuts(Duration atMost) throws InterruptedException {
+        List<String> keys = objects.stagedPuts().beginResolving();
+        if (keys.isEmpty()) {
+            return true;
+        }
+        CompletableFuture<List<ObjectCatalog.Known>> reply = new CompletableFuture<>();
+        objectCatalog.locate(keys, reply::complete);
+        try {
+            List<ObjectCatalog.Known> known = reply.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            objects.stagedPuts().resolve(known, cluster.activePurges());
+            return true;
+        } catch (TimeoutException e) {
+            objects.stagedPuts().cancelResolving();
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the catalog failed the request", e);
+        }
+    }
+
+    /**
+     * Starts to report cached objects and their use to the catalog, in the background. The edge
+     * must be serving.
+     */
+    public void startReporting() {
+        Check.state(catalogReporter == null, "the edge is already reporting");
+        CatalogReporter reporter =
+                new CatalogReporter(
+                        store, objects.stagedPuts(), cluster, objectCatalog, counters, environment);
+        catalogReporter = reporter;
+        reporter.start();
+    }
+
+    /** Does nothing before {@link #startReporting}, which starts with a comparison anyway. */
+    @Override
+    public void requestComparison() {
+        CatalogReporter reporter = catalogReporter;
+        if (reporter != null) {
+            reporter.requestComparison();
+        }
+    }
+
+    /**
+     * Returns the log index up to which the slab needs no purges any more: named keys are removed,
+     * the space of other purged objects is freed, and objects that must be revalidated are marked
+     * as such in the slab. A restart with this slab can skip all purges up to this index. The edge
+     * advances it in the background. It may return a lower index than before; the higher one
+     * remains valid. Before the edge serves it is 0.
+     */
+    public long purgeCheckpoint() {
+        if (!isServing) {
+            return 0;
+        }
+        // Read first: purges applied by then are in the table that is checked next.
+        long appliedIndex = cluster.appliedIndex();
+        return objects.settledIndex(cluster.activePurges(), appliedIndex);
+    }
+
+    /** May be called as soon as the edge is open. */
+    @Override
+    public int apply(long index, Purge purge) {
+        return objects.apply(index, purge);
     }
 
     /** Replaces the routes for new requests. */
-    void replaceRoutes(Routes newRoutes) {
-        routes.updateAndGet(newRoutes::after);
+    public void activate(Routes next) {
+        // First, so that no page of a new route finds its browser trusted.
+        accessControl.replaceRoutes(next);
+        routes.updateAndGet(traffic.register(next)::after);
     }
 
-    UpstreamSelector upstreams() {
-        return upstreams;
+    /** Ignored before the edge serves. */
+    @Override
+    public void prefetch(List<String> names) {
+        if (isServing) {
+            prefetcher.fetch(names);
+        }
     }
 
-    ActiveFills activeFills() {
-        return activeFills;
-    }
-
-    StoredObjectInspector inspector() {
+    /** Returns a read-only view of the stored objects. */
+    public CacheInspector inspector() {
         return inspector;
     }
 
-    UrlExplainer explainer() {
-        return explainer;
+    /**
+     * Returns what this edge knows of a URL, without asking its origin.
+     *
+     * @param url as in the address bar of a browser, or only its path
+     * @param question the request of the operator, whose host a path belongs to if there are no
+     *     sites
+     * @throws IllegalArgumentException if it is not a URL; the message says what to enter
+     */
+    public UrlReport explain(String url, RequestHead question) {
+        return explainer.explain(url, question);
     }
 
-    Prefetcher prefetcher() {
-        return prefetcher;
+    /**
+     * Adds hits to what {@link #explain} returns. Somebody who counts them anyway should call this
+     * a few times a second.
+     */
+    public void addHits(String key, int count) {
+        explainer.addHits(key, count);
     }
 
-    /** Stops checking passwords and, in the background, compression and checksums. */
+    /** Returns the number of other edges that this one may fetch from. */
+    public int peerCount() {
+        return upstreams.peerCount();
+    }
+
+    /** Returns the counters of the cache. */
+    public EdgeCounters counters() {
+        return counters;
+    }
+
+    /** Returns the active routes. */
+    public Routes routes() {
+        return routes.get();
+    }
+
+    /** Returns the numbers of requests by outcome. */
+    public TrafficRecorder traffic() {
+        return traffic;
+    }
+
+    /** Returns the number of fills in progress. */
+    public int activeFills() {
+        return activeFills.running();
+    }
+
+    /** Returns how full the slab is. */
+    public SlabStats storage() {
+        return store.slab().stats();
+    }
+
+    /** Returns the access control for writes and operations. */
+    public AccessControl accessControl() {
+        return accessControl;
+    }
+
+    /**
+     * Returns a map of the slab's space.
+     *
+     * @param maxCells the maximum number of cells, at least 1
+     */
+    public SlabMap storageMap(int maxCells) {
+        return store.slab().map(maxCells);
+    }
+
+    /** Returns what recovery found when the slab was opened. */
+    public RecoveryReport recovery() {
+        return store.slab().recovery();
+    }
+
+    /**
+     * Replaces the peers that missing objects are fetched from.
+     *
+     * @param peerSet the edges of the cluster
+     */
+    public void replacePeers(PeerSet peerSet) {
+        upstreams.replacePeers(peerSet);
+    }
+
+    void replaceKey(PeerKey key) {
+        upstreams.replaceKey(key);
+    }
+
+    /** Stops the background work, and flushes the slab to disk. No request may be running. */
     @Override
-    public void close() {
+    public void close() throws IOException {
         gate.close();
         compressor.close();
         cache.close();
+        CatalogReporter reporter = catalogReporter;
+        if (reporter != null) {
+            reporter.close();
+        }
+        objects.close();
+        store.close();
     }
 }

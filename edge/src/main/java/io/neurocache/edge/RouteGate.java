@@ -9,6 +9,8 @@ import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import java.net.InetAddress;
@@ -35,12 +37,16 @@ import java.util.concurrent.RejectedExecutionException;
  * <p>Safe from any event loop; each exchange is handled on its own.
  */
 final class RouteGate implements AutoCloseable {
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
+    private final EdgeClock clock;
     private final SyntheticResponses responses;
-    private final PasswordCheck passwordCheck = new PasswordCheck();
+    private final PasswordCheck passwordCheck;
     private final RateLimiter rateLimiter = new RateLimiter();
 
-    RouteGate(SyntheticResponses responses) {
+    RouteGate(SyntheticResponses responses, EdgeEnvironment environment) {
+        this.clock = environment.clock();
+        this.startNanos = clock.nanoTime();
+        this.passwordCheck = new PasswordCheck(environment);
         this.responses = responses;
     }
 
@@ -168,7 +174,7 @@ final class RouteGate implements AutoCloseable {
     private long waitNanos(List<RateLimit> limits, InetAddress client) {
         long wait = 0;
         for (int index = 0; index < limits.size() && wait == 0; index++) {
-            wait = rateLimiter.acquire(limits.get(index), client, System.nanoTime() - startNanos);
+            wait = rateLimiter.acquire(limits.get(index), client, clock.nanoTime() - startNanos);
         }
         return wait;
     }

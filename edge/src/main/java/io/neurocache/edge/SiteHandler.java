@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.exchange.Visitor;
@@ -15,7 +16,6 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.tls.ChallengeSource;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.util.function.Supplier;
 
 /**
@@ -32,7 +32,7 @@ final class SiteHandler implements ExchangeHandler {
     private final EdgeHandler pages;
     private final int httpsPort;
     private final ChallengeSource challenges;
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /**
      * Creates a handler.
@@ -44,7 +44,7 @@ final class SiteHandler implements ExchangeHandler {
             EdgeHandler pages,
             int httpsPort,
             ChallengeSource challenges,
-            Clock clock) {
+            EdgeClock clock) {
         this.routes = routes;
         this.pages = pages;
         this.httpsPort = httpsPort;

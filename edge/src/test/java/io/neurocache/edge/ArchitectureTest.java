@@ -3,7 +3,9 @@ package io.neurocache.edge;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -12,11 +14,15 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.neurocache.edge.access.RateLimiter;
+import io.neurocache.edge.cache.Responder;
+import io.neurocache.edge.eviction.LruPolicy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** Checks which packages each package of the edge may use. */
 @AnalyzeClasses(
@@ -32,6 +38,7 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> USES =
             table(
                     """
+                    environment:
                     http:
                     rules: http
                     coherence: http rules
@@ -39,22 +46,22 @@ class ArchitectureTest {
                     insight: http
                     eviction: config
                     tls: http config
-                    access: http config
+                    access: environment http config
                     exchange: http config insight
                     traffic: http config insight exchange
                     explain: http rules coherence config traffic
                     catalog: http coherence
                     client: http config insight tls
-                    store: http rules coherence config insight eviction catalog
-                    upstream: http rules coherence config insight exchange tls catalog client
-                    compression: http rules coherence insight store
-                    fill: http rules coherence config insight exchange explain client store \
+                    store: environment http rules coherence config insight eviction catalog
+                    upstream: environment http rules coherence config insight exchange tls catalog client
+                    compression: environment http rules coherence insight store
+                    fill: environment http rules coherence config insight exchange explain client store \
                           upstream compression
-                    cache: http rules coherence config insight exchange traffic explain catalog client \
+                    cache: environment http rules coherence config insight exchange traffic explain catalog client \
                            store upstream compression fill
-                    write: http rules coherence config insight exchange catalog store upstream \
+                    write: environment http rules coherence config insight exchange catalog store upstream \
                            cache
-                    reporting: http rules coherence insight catalog store
+                    reporting: environment http rules coherence insight catalog store
                     server: http config insight tls exchange
                     """);
 
@@ -125,19 +132,52 @@ class ArchitectureTest {
                             "java.time..",
                             "org.jspecify..");
 
+    /** Sockets and certificates live in real time. */
+    private static final String[] OUTSIDE = {
+        ROOT + ".environment", ROOT + ".server", ROOT + ".client", ROOT + ".tls"
+    };
+
+    private static final Pattern SYSTEM_TIME_OR_THREAD =
+            Pattern.compile(
+                    "java\\.lang\\.System\\.(nanoTime|currentTimeMillis)"
+                        + "|java\\.time\\.\\w+\\.(now|system\\w*)"
+                        + "|java\\.lang\\.Thread\\.(<init>|of\\w+|start\\w*)"
+                        + "|java\\.util\\.(Timer|concurrent\\.(Executors|\\w*PoolExecutor|ForkJoinPool))\\..*"
+                        + "|java\\.util\\.concurrent\\.CompletableFuture\\.\\w+(Async|Timeout|Executor)"
+                        + "|.*\\.EdgeEnvironment\\.real");
+
+    private static final Pattern SYSTEM_RANDOM =
+            Pattern.compile(
+                    "java\\.util\\.(concurrent\\.)?\\w*Random\\.(<init>|current)|.*\\.Math\\.random");
+
     @ArchTest
-    static final ArchRule decisionsReadNoClock =
+    static final ArchRule timeAndThreadsComeFromTheEnvironment =
             noClasses()
                     .that()
-                    .resideInAnyPackage(
-                            "io.neurocache.edge.http",
-                            "io.neurocache.edge.rules",
-                            "io.neurocache.edge.coherence",
-                            "io.neurocache.edge.config")
+                    .resideOutsideOfPackages(OUTSIDE)
+                    .and()
+                    .doNotBelongToAnyOf(Edge.class, SiteServers.class)
                     .should()
-                    .callMethod(System.class, "currentTimeMillis")
-                    .orShould()
-                    .callMethod(System.class, "nanoTime");
+                    .accessTargetWhere(matches(SYSTEM_TIME_OR_THREAD));
+
+    /** The exceptions draw a mark, a hash seed and a multipart boundary. */
+    @ArchTest
+    static final ArchRule randomnessComesFromTheEnvironment =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(OUTSIDE)
+                    .and()
+                    .doNotBelongToAnyOf(LruPolicy.class, RateLimiter.class, Responder.class)
+                    .should()
+                    .accessTargetWhere(matches(SYSTEM_RANDOM));
+
+    private static DescribedPredicate<JavaAccess<?>> matches(Pattern members) {
+        return DescribedPredicate.describe(
+                "it matches " + members,
+                access ->
+                        members.matcher(access.getTargetOwner().getName() + "." + access.getName())
+                                .matches());
+    }
 
     @ArchTest
     static final ArchRule onlyServersAndClientsKnowProtocols =

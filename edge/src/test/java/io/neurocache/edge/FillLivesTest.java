@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginAddress;
@@ -19,23 +19,18 @@ import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.CacheInspector;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.EvictionListener;
-import io.neurocache.edge.store.ResponseStore;
-import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LocalCatalog;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -125,47 +120,44 @@ class FillLivesTest {
         private final SimulatedUpstreams upstreams;
         private final EmbeddedChannel channel = new EmbeddedChannel();
         private final List<SimulatedClient> clients = new ArrayList<>();
-        private final ResponseStore store;
+
         private final FakeCluster cluster;
         private final EdgeCore core;
         private final ExchangeHandler handler;
-        private final StoredObjects objects;
-        private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
         Run(Random random, Path slab, Set<String> endings) throws IOException {
             this.random = random;
             site = new SimulatedSite(random);
             upstreams = new SimulatedUpstreams(random, site, endings);
             channel.freezeTime();
-            EdgeCounters counters = new EdgeCounters();
+
             boolean isOverloaded = random.nextInt(4) == 0;
             Limits limits = Limits.DEFAULTS.with(Limit.MAX_FILLS, isOverloaded ? 3 : 1024);
             if (isOverloaded) {
                 SimulatedSite.PATHS.forEach(site::trouble);
             }
-            InstantSource source = () -> now;
-            Clock clock = source.withZone(ZoneOffset.UTC);
-            store =
-                    ResponseStore.open(
-                            SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES),
-                            LruPolicy::new,
-                            EvictionListener.NONE,
-                            counters);
-            objects = new StoredObjects(store, counters, limits.maxVariants(), clock);
-            cluster = new FakeCluster(objects::apply);
+            var environment =
+                    new LoopEnvironment(
+                            channel.eventLoop(),
+                            Instant.parse("2026-01-01T00:00:00Z"),
+                            new Random(0));
+            cluster = new FakeCluster(this::apply);
             core =
                     new EdgeCore(
-                            objects,
-                            upstreams,
-                            upstreams,
-                            channel.eventLoop(),
+                            new EdgeConfig(
+                                    new HostPort("127.0.0.1", 0),
+                                    new CertificateSource.Development(slab),
+                                    AccessToken.of("a-token-for-the-tests-0123"),
+                                    slab,
+                                    limits),
+                            new EdgeCore.Storage(
+                                    SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES), LruPolicy::new),
+                            new EdgeCore.Outside(
+                                    environment, channel.eventLoop(), upstreams, upstreams),
                             cluster,
                             new LocalCatalog(cluster),
-                            CacheObserver.NONE,
-                            counters,
-                            limits,
-                            clock);
-            core.replaceRoutes(
+                            EdgeObservers.NONE);
+            core.activate(
                     new Routes(
                             List.of(
                                     Rule.of(
@@ -175,15 +167,18 @@ class FillLivesTest {
                 PeerAddress address =
                         new PeerAddress("peer", 443, Set.of(KeyFingerprint.ofBytes(new byte[32])));
                 PeerSet.Peer peer = new PeerSet.Peer(SimulatedUpstreams.PEER, address);
-                core.upstreams().replacePeers(new PeerSet(1, List.of(peer)));
+                core.replacePeers(new PeerSet(1, List.of(peer)));
             }
-            AccessToken token = AccessToken.of("a-token-for-the-tests-0123");
             handler =
-                    core.handler(
-                            AccessControl.of(token, true),
+                    core.serve(
+                            PeerKey.NONE,
                             exchange -> {
                                 throw new AssertionError("not a page of the site: " + exchange);
                             });
+        }
+
+        private int apply(long index, Purge purge) {
+            return core.apply(index, purge);
         }
 
         void live() {
@@ -200,7 +195,7 @@ class FillLivesTest {
             switch (random.nextInt(20)) {
                 case 0, 1, 2, 3, 4, 5 -> request();
                 case 6 -> purge();
-                case 7 -> core.prefetcher().fetch(List.of("https://" + HOST + path()));
+                case 7 -> core.prefetch(List.of("https://" + HOST + path()));
                 case 8 -> pass(random.nextInt(5_000));
                 case 9 -> {
                     if (random.nextInt(10) == 0) {
@@ -229,7 +224,7 @@ class FillLivesTest {
         }
 
         private void pass(int millis) {
-            now = now.plusMillis(millis);
+
             channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
         }
 
@@ -313,8 +308,6 @@ class FillLivesTest {
         @Override
         public void close() throws IOException {
             core.close();
-            objects.close();
-            store.close();
         }
     }
 }

@@ -7,7 +7,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
 import java.net.InetAddress;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
@@ -102,14 +102,14 @@ public final class AccessControl {
      * @param trustsLoopback whether the edge listens on loopback only, so that users of this host
      *     need no token
      */
-    public static AccessControl of(AccessToken token, boolean trustsLoopback) {
-        BrowserSessions sessions = new BrowserSessions(Clock.systemUTC());
+    public static AccessControl of(AccessToken token, boolean trustsLoopback, InstantSource clock) {
+        BrowserSessions sessions = new BrowserSessions(clock);
         return new AccessControl(new AccessTokens(token), sessions, trustsLoopback);
     }
 
     /** Returns one with the same tokens, for listeners where everybody needs one. */
     public AccessControl withoutLoopback() {
-        return new AccessControl(tokens, new BrowserSessions(Clock.systemUTC()), false);
+        return new AccessControl(tokens, new BrowserSessions(browserSessions.clock()), false);
     }
 
     /** Replaces the routes that decide under which hosts browsers are trusted. */

@@ -7,8 +7,8 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class BrowserSessions {
     private static final int ID_BYTES = 16;
     private static final int NAME_BYTES = 4;
 
-    private final Clock clock;
+    private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
 
     /**
@@ -60,9 +60,13 @@ public final class BrowserSessions {
             };
 
     /** Creates an empty set of sessions. */
-    public BrowserSessions(Clock clock) {
+    public BrowserSessions(InstantSource clock) {
         this.clock = clock;
         this.cookie = SessionCookie.PREFIX + random(NAME_BYTES);
+    }
+
+    InstantSource clock() {
+        return clock;
     }
 
     private String random(int bytes) {

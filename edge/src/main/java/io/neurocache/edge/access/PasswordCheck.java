@@ -2,6 +2,8 @@ package io.neurocache.edge.access;
 
 import io.neurocache.base.Budget;
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -15,9 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.commons.codec.digest.Crypt;
@@ -46,7 +46,6 @@ public final class PasswordCheck implements AutoCloseable {
     private static final int MAX_WAITING = 2048;
     private static final int MAX_CLIENTS = 10_000;
     private static final int MAX_PASSED = 10_000;
-    private static final int IDLE_SECONDS = 10;
 
     /** What the check found. */
     public enum Result {
@@ -60,16 +59,10 @@ public final class PasswordCheck implements AutoCloseable {
 
     private final byte[] secret = new byte[32];
     private final Set<String> passed = ConcurrentHashMap.newKeySet();
-    private final ThreadPoolExecutor hashing =
-            new ThreadPoolExecutor(
-                    1,
-                    1,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(1),
-                    Thread.ofPlatform().daemon().name("edge-password").factory(),
-                    // A run that is queued takes all passwords that wait.
-                    new ThreadPoolExecutor.DiscardPolicy());
+    private final Worker hashing;
+
+    /** Whether a run is queued. It takes all passwords that wait. */
+    private final AtomicBoolean isPlanned = new AtomicBoolean();
 
     // Guarded by this.
     private final Budget places = new Budget(MAX_WAITING);
@@ -77,9 +70,9 @@ public final class PasswordCheck implements AutoCloseable {
     private final Map<Object, Integer> checkedByClient = new HashMap<>();
 
     /** Creates a check that has seen no credentials. Its thread runs only while it is needed. */
-    public PasswordCheck() {
+    public PasswordCheck(EdgeEnvironment environment) {
         new SecureRandom().nextBytes(secret);
-        hashing.allowCoreThreadTimeOut(true);
+        hashing = environment.worker("edge-password");
     }
 
     /**
@@ -118,7 +111,9 @@ public final class PasswordCheck implements AutoCloseable {
                         client,
                         () -> verify(password, hash, known == null ? null : proof),
                         callback);
-        hashing.execute(this::checkAll);
+        if (isPlanned.compareAndSet(false, true)) {
+            hashing.execute(this::checkAll);
+        }
         return drop;
     }
 
@@ -159,6 +154,7 @@ public final class PasswordCheck implements AutoCloseable {
     }
 
     private void checkAll() {
+        isPlanned.set(false);
         for (Attempt next = takeNext(); next != null; next = takeNext()) {
             next.callback.accept(next.isRight.getAsBoolean() ? Result.PASSED : Result.FAILED);
         }
@@ -239,8 +235,10 @@ public final class PasswordCheck implements AutoCloseable {
 
     /** Drops the passwords that wait to be checked. */
     @Override
-    public synchronized void close() {
-        List.copyOf(waiting).forEach(this::remove);
-        hashing.shutdownNow();
+    public void close() {
+        synchronized (this) {
+            List.copyOf(waiting).forEach(this::remove);
+        }
+        hashing.close();
     }
 }

@@ -4,6 +4,8 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
@@ -25,7 +27,6 @@ import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.store.Verifier;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
-import java.time.Clock;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +54,13 @@ public final class Cache implements AutoCloseable {
     private final ObserverNotifier observerNotifier;
     private final Compressor compressor;
     private final EdgeCounters counters;
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /**
      * Creates a cache. The caller keeps ownership of the objects.
      *
      * @param cluster provides purges and the lease
      * @param compressor compresses responses that have not been compressed yet
-     * @param clock the wall clock for ages and dates
      */
     public Cache(
             StoredObjects objects,
@@ -74,10 +74,10 @@ public final class Cache implements AutoCloseable {
             ObserverNotifier observerNotifier,
             Compressor compressor,
             EdgeCounters counters,
-            Clock clock) {
+            EdgeEnvironment environment) {
         this.store = objects.store();
         this.variants = objects.variants();
-        this.verifier = new Verifier(store.slab(), counters);
+        this.verifier = new Verifier(store.slab(), counters, environment);
         this.cluster = cluster;
         this.upstreams = upstreams;
         this.activeFills = activeFills;
@@ -88,7 +88,7 @@ public final class Cache implements AutoCloseable {
         this.observerNotifier = observerNotifier;
         this.compressor = compressor;
         this.counters = counters;
-        this.clock = clock;
+        this.clock = environment.clock();
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */

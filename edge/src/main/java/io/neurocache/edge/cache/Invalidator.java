@@ -5,6 +5,7 @@ import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheKey;
@@ -40,7 +41,8 @@ public final class Invalidator {
 
     private final AtomicInteger changedChars = new AtomicInteger();
     private final AtomicBoolean isPlanned = new AtomicBoolean();
-    private volatile long lastNanos = System.nanoTime() - PAUSE_NANOS;
+    private volatile long lastNanos;
+    private final EdgeClock clock;
     private final Variants variants;
     private final Cluster cluster;
     private final ObjectCatalog objectCatalog;
@@ -55,7 +57,10 @@ public final class Invalidator {
             Variants variants,
             Cluster cluster,
             ObjectCatalog objectCatalog,
-            Supplier<Routes> routes) {
+            Supplier<Routes> routes,
+            EdgeClock clock) {
+        this.clock = clock;
+        this.lastNanos = clock.nanoTime() - PAUSE_NANOS;
         this.routes = routes;
         this.variants = variants;
         this.cluster = cluster;
@@ -92,7 +97,7 @@ public final class Invalidator {
             changedChars.addAndGet(key.length());
         }
         if (isPlanned.compareAndSet(false, true)) {
-            long wait = Math.max(0, lastNanos + PAUSE_NANOS - System.nanoTime());
+            long wait = Math.max(0, lastNanos + PAUSE_NANOS - clock.nanoTime());
             try {
                 var _ = loop.schedule(this::purgeChanged, wait, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException stopped) {
@@ -103,7 +108,7 @@ public final class Invalidator {
     }
 
     private void purgeChanged() {
-        lastNanos = System.nanoTime();
+        lastNanos = clock.nanoTime();
         isPlanned.set(false);
         List<String> keys = changedKeys.stream().limit(Purge.MAX_NAMES).toList();
         for (String key : keys) {

@@ -6,6 +6,7 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.FillRequest;
@@ -24,7 +25,6 @@ import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
-import java.time.Clock;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public final class MissHandler {
     private final ResponseStore store;
     private final Cluster cluster;
     private final EdgeCounters counters;
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /** Creates a handler. */
     public MissHandler(
@@ -54,7 +54,7 @@ public final class MissHandler {
             ResponseStore store,
             Cluster cluster,
             EdgeCounters counters,
-            Clock clock) {
+            EdgeClock clock) {
         this.activeFills = activeFills;
         this.passThrough = passThrough;
         this.responder = responder;
@@ -110,7 +110,7 @@ public final class MissHandler {
         private final Exchange exchange;
         private final CacheRequest cacheRequest;
         private final Retry retry;
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = clock.nanoTime();
         private int attempts;
         private @Nullable StaleResponse stale;
         private Runnable whenGone = () -> {};

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.explain.OriginError;
@@ -19,7 +20,6 @@ import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.traffic.Outcome;
-import java.time.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +33,14 @@ public final class ObserverNotifier {
 
     private final CacheObserver cacheObserver;
     private final RequestHistory history;
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /**
      * Creates a notifier.
      *
      * @param history gets all requests but hits
      */
-    public ObserverNotifier(CacheObserver cacheObserver, RequestHistory history, Clock clock) {
+    public ObserverNotifier(CacheObserver cacheObserver, RequestHistory history, EdgeClock clock) {
         this.history = history;
         this.cacheObserver = cacheObserver;
         this.clock = clock;
@@ -286,8 +286,8 @@ public final class ObserverNotifier {
                 && exchange.request().method().equals("GET");
     }
 
-    private static long microsSince(long nanos) {
-        return Math.max(0, (System.nanoTime() - nanos) / 1_000);
+    private long microsSince(long nanos) {
+        return Math.max(0, (clock.nanoTime() - nanos) / 1_000);
     }
 
     private void notifyResponse(

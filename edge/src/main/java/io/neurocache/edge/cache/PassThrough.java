@@ -8,6 +8,7 @@ import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
@@ -24,7 +25,6 @@ import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import java.net.InetAddress;
-import java.time.Clock;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public final class PassThrough {
     private final SyntheticResponses syntheticResponses;
     private final ObserverNotifier observerNotifier;
     private final EdgeCounters counters;
-    private final Clock clock;
+    private final EdgeClock clock;
     private final IntSupplier self;
 
     /**
@@ -72,7 +72,7 @@ public final class PassThrough {
             SyntheticResponses syntheticResponses,
             ObserverNotifier observerNotifier,
             EdgeCounters counters,
-            Clock clock,
+            EdgeClock clock,
             IntSupplier self) {
         this.origins = origins;
         this.upstreamRequests = upstreamRequests;
@@ -168,7 +168,7 @@ public final class PassThrough {
             CacheStatus.Reason reason,
             Storability.@Nullable Reason notStored) {
         String detail = notStored == null ? "" : notStored.detail();
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanoTime();
         return new Relay(
                 exchange,
                 new Relay.Guide() {

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -15,7 +16,6 @@ import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class Responder {
     /** Age, Cache-Status, Content-Length and Content-Range. */
     private static final int MAX_OWN_LINES = 4;
 
-    private final Clock clock;
+    private final EdgeClock clock;
     private final EdgeCounters counters;
     private final IntSupplier self;
 
@@ -46,7 +46,7 @@ public final class Responder {
      *
      * @param self returns this edge's ID in its cluster
      */
-    public Responder(Clock clock, EdgeCounters counters, IntSupplier self) {
+    public Responder(EdgeClock clock, EdgeCounters counters, IntSupplier self) {
         this.clock = clock;
         this.counters = counters;
         this.self = self;

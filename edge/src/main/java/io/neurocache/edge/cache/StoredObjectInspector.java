@@ -4,6 +4,7 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
@@ -19,7 +20,6 @@ import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
 import java.nio.ByteBuffer;
-import java.time.Clock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public final class StoredObjectInspector implements CacheInspector {
     private final Cluster cluster;
     private final ActiveFills activeFills;
     private final Supplier<Routes> routes;
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /**
      * Creates an inspector.
@@ -46,7 +46,7 @@ public final class StoredObjectInspector implements CacheInspector {
             Cluster cluster,
             ActiveFills activeFills,
             Supplier<Routes> routes,
-            Clock clock) {
+            EdgeClock clock) {
         this.store = objects.store();
         this.variants = objects.variants();
         this.cluster = cluster;

@@ -2,21 +2,21 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheStatus;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.util.Locale;
 
 /** Sends the small responses that the edge generates itself. Event loop only. */
 public final class SyntheticResponses {
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /** Creates responses with dates by a clock. */
-    public SyntheticResponses(Clock clock) {
+    public SyntheticResponses(EdgeClock clock) {
         this.clock = clock;
     }
 

@@ -5,6 +5,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.explain.KeyHistory;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.RequestHistory;
@@ -23,7 +24,6 @@ import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +39,7 @@ public final class UrlExplainer {
     private final Cluster cluster;
     private final Supplier<Routes> routes;
     private final RequestHistory history;
-    private final Clock clock;
+    private final EdgeClock clock;
 
     /**
      * Creates an explainer.
@@ -51,7 +51,7 @@ public final class UrlExplainer {
             Cluster cluster,
             Supplier<Routes> routes,
             RequestHistory history,
-            Clock clock) {
+            EdgeClock clock) {
         this.store = objects.store();
         this.variants = objects.variants();
         this.cluster = cluster;

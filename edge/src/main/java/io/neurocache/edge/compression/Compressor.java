@@ -3,6 +3,8 @@ package io.neurocache.edge.compression;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Dictionaries.Delta;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.ContentCoding;
@@ -19,15 +21,10 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Compresses each compressible response once, after it has been stored. A thread with low priority
@@ -53,36 +50,25 @@ public final class Compressor implements AutoCloseable {
     private final EdgeCounters counters;
     private final Dictionaries dictionaries;
     private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
-    private final ThreadPoolExecutor thread;
+    private final Worker worker;
 
     /**
      * Creates a compressor for the objects of an edge.
      *
      * @param cluster provides the purges
      */
-    public Compressor(StoredObjects objects, Cluster cluster, EdgeCounters counters) {
+    public Compressor(
+            StoredObjects objects,
+            Cluster cluster,
+            EdgeCounters counters,
+            EdgeEnvironment environment) {
         this.store = objects.store();
         this.slab = store.slab();
         this.variants = objects.variants();
         this.cluster = cluster;
         this.counters = counters;
         this.dictionaries = new Dictionaries(store);
-        this.thread =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        10,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_WAITING),
-                        work ->
-                                Thread.ofPlatform()
-                                        .name("edge-compress")
-                                        .daemon()
-                                        .unstarted(() -> {
-                                            LowPriority.apply();
-                                            work.run();
-                                        }));
-        thread.allowCoreThreadTimeOut(true);
+        this.worker = environment.lowPriorityWorker("edge-compress");
     }
 
     /**
@@ -98,9 +84,9 @@ public final class Compressor implements AutoCloseable {
         if (!waiting.add(id)) {
             return;
         }
-        try {
-            thread.execute(() -> compress(id));
-        } catch (RejectedExecutionException e) {
+        if (waiting.size() <= MAX_WAITING) {
+            worker.execute(() -> compress(id));
+        } else {
             waiting.remove(id);
             counters.compressionsDropped.increment();
         }
@@ -188,18 +174,7 @@ public final class Compressor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            // A job takes a second at most, and uses the slab, which is closed next.
-            boolean ended =
-                    thread.awaitTermination(
-                            Duration.ofSeconds(30).toMillis(), TimeUnit.MILLISECONDS);
-            if (!ended) {
-                throw new IllegalStateException("the compression of a response does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 
     /** A response is better left as it is. */

@@ -7,6 +7,7 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.RequestHistory;
@@ -24,7 +25,6 @@ import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
-import java.time.Clock;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -84,7 +84,7 @@ public final class ActiveFills {
             Compressor compressor,
             EdgeCounters counters,
             Limits limits,
-            Clock clock,
+            EdgeClock clock,
             UncacheableKeys uncacheable,
             UncacheableKeys tooLarge,
             UncacheableKeys unread,
@@ -144,7 +144,7 @@ public final class ActiveFills {
             Compressor compressor,
             EdgeCounters counters,
             Limits limits,
-            Clock clock) {
+            EdgeClock clock) {
         this.unattended = new Budget(limits.maxFills());
         this.shared =
                 new Shared(
@@ -378,12 +378,12 @@ public final class ActiveFills {
 
     /** Returns whether the last response for a key was not stored, so that none waits for it. */
     public boolean isUncacheable(String key) {
-        return shared.uncacheable().contains(key, System.nanoTime());
+        return shared.uncacheable().contains(key, shared.clock().nanoTime());
     }
 
     /** Returns whether the body of an object recently turned out too large for the slab. */
     public boolean isTooLarge(String key) {
-        return shared.tooLarge().contains(key, System.nanoTime());
+        return shared.tooLarge().contains(key, shared.clock().nanoTime());
     }
 
     /** Returns the number of running fills. */

@@ -163,7 +163,8 @@ final class Fill implements OriginListener {
                 new FillDelivery(
                         waiting,
                         purgeGuard,
-                        stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE);
+                        stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
+                        shared.clock().nanoTime());
         this.validation =
                 stale == null ? null : new Validation(shared, request, purgeGuard, number, stale);
     }
@@ -188,7 +189,7 @@ final class Fill implements OriginListener {
         isWanted =
                 initiator == null
                         || validation != null
-                        || shared.unread().contains(request.key(), System.nanoTime());
+                        || shared.unread().contains(request.key(), shared.clock().nanoTime());
         if (initiator == null) {
             continueUnattended();
         } else if (initiator.isGone()) {
@@ -501,7 +502,7 @@ final class Fill implements OriginListener {
 
     private void overflow(ByteBuf data, FillResponse current) {
         if (!current.isOverflowing()) {
-            shared.tooLarge().add(request.key(), current.status(), System.nanoTime());
+            shared.tooLarge().add(request.key(), current.status(), shared.clock().nanoTime());
             shared.counters().notStored.increment();
             shared.history().notStored(request.key(), current.overflowReason());
             detach();
@@ -527,7 +528,7 @@ final class Fill implements OriginListener {
         } else if (isDetached) {
             close(Fill::deliverNothing);
         } else if (!isWanted && current.isFarFromComplete()) {
-            shared.unread().add(request.key(), current.status(), System.nanoTime());
+            shared.unread().add(request.key(), current.status(), shared.clock().nanoTime());
             shared.counters().notStored.increment();
             shared.history().notStored(request.key(), Storability.Reason.NOT_READ);
             close(Fill::deliverNothing);
@@ -552,7 +553,7 @@ final class Fill implements OriginListener {
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
         if (Storability.mayCollapse(request.head())) {
-            shared.uncacheable().add(request.key(), head.status(), System.nanoTime());
+            shared.uncacheable().add(request.key(), head.status(), shared.clock().nanoTime());
         }
         state = State.RELAYING;
         detach();
@@ -590,7 +591,7 @@ final class Fill implements OriginListener {
                 if (failure.kind().mayDependOnRequest()) {
                     // As after an error response: the others do not wait for such a request again.
                     shared.uncacheable()
-                            .add(request.key(), failure.kind().status(), System.nanoTime());
+                            .add(request.key(), failure.kind().status(), shared.clock().nanoTime());
                 }
                 close(() -> delivery.fail(failure));
             }

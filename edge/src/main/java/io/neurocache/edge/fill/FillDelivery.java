@@ -17,20 +17,25 @@ final class FillDelivery {
     private final WaitingRequests waiting;
     private final PurgeGuard purgeGuard;
     private final CacheStatus.Reason reason;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
 
     /**
      * Creates one for a fill that starts now.
      *
      * @param reason why the object is fetched, for {@code Cache-Status}
      */
-    FillDelivery(WaitingRequests waiting, PurgeGuard purgeGuard, CacheStatus.Reason reason) {
+    FillDelivery(
+            WaitingRequests waiting,
+            PurgeGuard purgeGuard,
+            CacheStatus.Reason reason,
+            long startNanos) {
+        this.startNanos = startNanos;
         this.waiting = waiting;
         this.purgeGuard = purgeGuard;
         this.reason = reason;
     }
 
-    /** Returns when the fill started, by {@link System#nanoTime}. */
+    /** Returns when the fill started, by the monotonic clock. */
     long startNanos() {
         return startNanos;
     }

@@ -178,7 +178,7 @@ final class FillResponse {
      *     have evicted the object by the next request
      */
     void commit(int peer, long number, long startNanos, OriginCost cost) {
-        long nanos = Math.max(0, System.nanoTime() - startNanos);
+        long nanos = Math.max(0, shared.clock().nanoTime() - startNanos);
         long bytes = writer.written();
         if (!shared.store().admits(placement.key(), bytes, nanos, cost)) {
             shared.counters().notAdmitted.increment();

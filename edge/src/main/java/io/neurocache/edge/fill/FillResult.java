@@ -11,7 +11,7 @@ import io.neurocache.edge.store.SelectedResponse;
  * @param status how the request was handled
  * @param kind {@link ResponseKind#FETCHED}, or {@link ResponseKind#VALIDATED} if it was stored
  * @param source where the upstream's response came from
- * @param startNanos when the fill started, by {@link System#nanoTime}
+ * @param startNanos when the fill started, by the monotonic clock
  */
 public record FillResult(
         SelectedResponse response,

@@ -2,16 +2,16 @@ package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.slab.KeyListener;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,19 +31,19 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogReporter implements AutoCloseable {
     private final ReportableObjects reportableObjects;
     private final ChangedKeys changed = new ChangedKeys();
-    private final LongSupplier nanoClock;
+    private final EdgeClock clock;
     private final ReportVerifier reportVerifier;
     private final PlacementReporter placementReporter;
     private final UsageReporter usageReporter;
     private final Reconciliation reconciliation;
     private final StagedPutResolver stagedPutResolver;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition awake = lock.newCondition();
+    private final Worker worker;
 
-    // Guarded by the lock.
-    private boolean woken;
-    private boolean closed;
-    private @Nullable Thread thread;
+    /** Whether a run is queued, or the reporter has not been started. */
+    private final AtomicBoolean isWoken = new AtomicBoolean(true);
+
+    /** The next regular run. Confined to the worker. */
+    private @Nullable Future<?> timer;
 
     /**
      * Creates a reporter that records changes from now on and reports them after {@link #start}.
@@ -56,29 +56,12 @@ public final class CatalogReporter implements AutoCloseable {
             StagedPuts pending,
             Cluster cluster,
             ObjectCatalog objectCatalog,
-            EdgeCounters counters) {
-        this(
-                store,
-                pending,
-                cluster,
-                objectCatalog,
-                counters,
-                InstantSource.system(),
-                System::nanoTime);
-    }
-
-    /** Creates a reporter with other clocks, for tests. */
-    CatalogReporter(
-            ResponseStore store,
-            StagedPuts pending,
-            Cluster cluster,
-            ObjectCatalog objectCatalog,
             EdgeCounters counters,
-            InstantSource clock,
-            LongSupplier nanoClock) {
-        this.nanoClock = nanoClock;
+            EdgeEnvironment environment) {
+        this.clock = environment.clock();
+        this.worker = environment.worker("edge-placement");
         this.reportableObjects = new ReportableObjects(store, cluster.activePurges(), clock);
-        long now = nanoClock.getAsLong();
+        long now = clock.nanoTime();
         BooleanSupplier isUpToDate = () -> cluster.isLeased(cluster.appliedIndex());
         this.reportVerifier =
                 new ReportVerifier(
@@ -164,31 +147,27 @@ public final class CatalogReporter implements AutoCloseable {
         wake();
     }
 
-    /** Starts the reporter's thread. */
+    /** Starts to report. */
     public void start() {
-        lock.lock();
-        try {
-            thread = Thread.ofPlatform().name("edge-placement").daemon().start(this::run);
-        } finally {
-            lock.unlock();
-        }
+        worker.execute(this::run);
     }
 
     private void run() {
-        long waitNanos = 0;
-        while (await(waitNanos)) {
-            waitNanos = runOnce();
-            if (waitNanos > Reconciliation.STEP_NANOS) {
-                // Only a comparison needs to run more often than at this interval.
-                waitNanos = Math.max(waitNanos, PlacementReporter.INTERVAL_NANOS);
-            }
+        isWoken.set(false);
+        if (timer != null) {
+            timer.cancel(false);
         }
-        placementReporter.close();
+        long waitNanos = runOnce();
+        if (waitNanos > Reconciliation.STEP_NANOS) {
+            // Only a comparison needs to run more often than at this interval.
+            waitNanos = Math.max(waitNanos, PlacementReporter.INTERVAL_NANOS);
+        }
+        timer = worker.schedule(this::run, waitNanos);
     }
 
     /** Does what is due. Returns the nanoseconds until there is more. Reporter's thread only. */
     long runOnce() {
-        long now = nanoClock.getAsLong();
+        long now = clock.nanoTime();
         // First, so that the objects it publishes are not reported as removed.
         long resolving = stagedPutResolver.runOnce(now);
         long placing =
@@ -203,54 +182,16 @@ public final class CatalogReporter implements AutoCloseable {
         return changed.size();
     }
 
-    /** Waits for a time, or until there is a reply. Returns false if the reporter is closed. */
-    private boolean await(long nanos) {
-        lock.lock();
-        try {
-            long left = nanos;
-            while (left > 0 && !woken && !closed) {
-                left = awake.awaitNanos(left);
-            }
-            woken = false;
-            return !closed;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } finally {
-            lock.unlock();
-        }
-    }
-
     private void wake() {
-        lock.lock();
-        try {
-            woken = true;
-            awake.signalAll();
-        } finally {
-            lock.unlock();
+        if (isWoken.compareAndSet(false, true)) {
+            worker.execute(this::run);
         }
     }
 
     /** Stops the reporter. The comparison after the next start finds what was not reported. */
     @Override
     public void close() {
-        Thread running;
-        lock.lock();
-        try {
-            closed = true;
-            awake.signalAll();
-            running = thread;
-        } finally {
-            lock.unlock();
-        }
-        if (running == null) {
-            placementReporter.close();
-            return;
-        }
-        try {
-            running.join(Duration.ofSeconds(10));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
+        placementReporter.close();
     }
 }

@@ -107,7 +107,9 @@ final class ReportableObjects {
     long expires(long handle) {
         StoredHead head = StoredHead.read(slab.meta(handle));
         long now = clock.millis();
-        return head == null ? 0 : Math.max(0, now / 1000 + head.freshness().ttlSeconds(now));
+        return head == null
+                ? 0
+                : Math.max(0, now / 1000 + head.freshness().ttlSeconds(now / 1000 * 1000));
     }
 
     /**

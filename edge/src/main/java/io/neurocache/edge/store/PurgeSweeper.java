@@ -1,12 +1,13 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * that written into their head. After a sweep, no object needs the purges from before it, and a
  * restart that does not know all of them loses nothing.
  *
- * <p>A thread visits all objects, some at a time with pauses. One sweep serves all purges that came
- * before it, then the thread ends. The next purge starts the next sweep, at least 5 s after the
- * last one started.
+ * <p>A worker visits all objects, some at a time with pauses. One sweep serves all purges that came
+ * before it. The next purge starts the next sweep, at least 5 s after the last one started.
  *
  * <p>Safe from any thread.
  */
@@ -32,37 +32,37 @@ public final class PurgeSweeper implements AutoCloseable {
     private final Variants variants;
     private final StagedPuts stagedPuts;
     private final EdgeCounters counters;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition closing = lock.newCondition();
+    private final EdgeClock clock;
+    private final Worker worker;
 
-    // Guarded by the lock.
+    // Guarded by this.
     private @Nullable ActivePurges orders;
-    private @Nullable Thread thread;
-    private boolean requested;
-    private long startNanos = System.nanoTime() - INTERVAL_NANOS;
+    private boolean isRequested;
+    private boolean isBusy;
+    private long startNanos;
 
     /** No object needs a purge up to this index. */
     private volatile long sweptIndex;
 
-    private volatile boolean closed;
-
     PurgeSweeper(
-            ResponseStore store, Variants variants, StagedPuts stagedPuts, EdgeCounters counters) {
+            ResponseStore store,
+            Variants variants,
+            StagedPuts stagedPuts,
+            EdgeCounters counters,
+            EdgeEnvironment environment) {
         this.store = store;
         this.variants = variants;
         this.stagedPuts = stagedPuts;
         this.counters = counters;
+        this.clock = environment.clock();
+        this.worker = environment.worker("edge-sweep");
+        this.startNanos = clock.nanoTime() - INTERVAL_NANOS;
     }
 
     /** Sets the purges and starts a sweep if one has been requested. */
-    public void start(ActivePurges activePurges) {
-        lock.lock();
-        try {
-            orders = activePurges;
-            startIfRequested();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void start(ActivePurges activePurges) {
+        orders = activePurges;
+        startIfRequested();
     }
 
     /**
@@ -81,88 +81,53 @@ public final class PurgeSweeper implements AutoCloseable {
     }
 
     /** Requests a sweep. */
-    public void request() {
-        lock.lock();
-        try {
-            requested = true;
-            startIfRequested();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void request() {
+        isRequested = true;
+        startIfRequested();
     }
 
     private void startIfRequested() {
         ActivePurges activePurges = orders;
-        if (requested && activePurges != null && thread == null && !closed) {
-            thread = Thread.ofPlatform().name("edge-sweep").daemon().start(() -> run(activePurges));
-        }
-    }
-
-    private void run(ActivePurges activePurges) {
-        while (awaitNextSweep()) {
-            sweep(activePurges);
-        }
-    }
-
-    /** Waits until the next sweep may start. Returns false, and ends the thread, if none is due. */
-    private boolean awaitNextSweep() {
-        lock.lock();
-        try {
-            if (requested) {
-                pause(startNanos + INTERVAL_NANOS - System.nanoTime());
-            }
-            if (!requested || closed) {
-                thread = null;
-                return false;
-            }
-            requested = false;
-            startNanos = System.nanoTime();
-            return true;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Waits for some time or until closed. Called with the lock, which it releases meanwhile. */
-    private void pause(long nanos) {
-        try {
-            long left = nanos;
-            while (left > 0 && !closed) {
-                left = closing.awaitNanos(left);
-            }
-        } catch (InterruptedException e) {
-            closed = true;
-            Thread.currentThread().interrupt();
+        if (isRequested && activePurges != null && !isBusy) {
+            isBusy = true;
+            var _ =
+                    worker.schedule(
+                            () -> sweep(activePurges),
+                            startNanos + INTERVAL_NANOS - clock.nanoTime());
         }
     }
 
     private void sweep(ActivePurges activePurges) {
+        synchronized (this) {
+            isRequested = false;
+            startNanos = clock.nanoTime();
+        }
         long last = activePurges.last();
         // Otherwise a response that was checked before the last purge could appear after the sweep.
         variants.awaitPublishers();
-        int[] visited = {0};
-        boolean[] isDone = {true};
-        store.slab()
-                .forEach(handle -> {
-                    if (closed) {
-                        return;
-                    }
-                    isDone[0] &= visit(handle, activePurges, last);
-                    if (++visited[0] % STEP_OBJECTS == 0) {
-                        pauseBriefly();
-                    }
-                });
-        if (isDone[0] && !closed) {
-            sweptIndex = last;
-        }
+        step(activePurges, last, 1, true);
     }
 
-    private void pauseBriefly() {
-        lock.lock();
-        try {
-            pause(STEP_PAUSE_NANOS);
-        } finally {
-            lock.unlock();
+    private void step(ActivePurges activePurges, long last, int from, boolean isDoneSoFar) {
+        boolean[] isDone = {isDoneSoFar};
+        int next =
+                store.slab()
+                        .visit(
+                                from,
+                                STEP_OBJECTS,
+                                handle -> isDone[0] &= visit(handle, activePurges, last));
+        if (next != 0) {
+            var _ =
+                    worker.schedule(
+                            () -> step(activePurges, last, next, isDone[0]), STEP_PAUSE_NANOS);
+            return;
+        }
+        if (isDone[0]) {
+            sweptIndex = last;
+        }
+        synchronized (this) {
+            isBusy = false;
+            startIfRequested();
         }
     }
 
@@ -203,21 +168,6 @@ public final class PurgeSweeper implements AutoCloseable {
 
     @Override
     public void close() {
-        Thread running;
-        lock.lock();
-        try {
-            closed = true;
-            closing.signalAll();
-            running = thread;
-        } finally {
-            lock.unlock();
-        }
-        if (running != null) {
-            try {
-                running.join(Duration.ofSeconds(10));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        worker.close();
     }
 }

@@ -2,10 +2,10 @@ package io.neurocache.edge.store;
 
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
-import java.time.Clock;
 
 /**
  * The stored objects of this edge and the purges applied to them. Hard purges of keys remove
@@ -25,14 +25,17 @@ public final class StoredObjects implements AutoCloseable {
      * Creates an instance for the objects of a store, which the caller must close.
      *
      * @param maxVariants the number of variants kept for each key
-     * @param clock the wall clock for ages and dates
      */
-    public StoredObjects(ResponseStore store, EdgeCounters counters, int maxVariants, Clock clock) {
+    public StoredObjects(
+            ResponseStore store,
+            EdgeCounters counters,
+            int maxVariants,
+            EdgeEnvironment environment) {
         this.store = store;
         this.counters = counters;
-        this.variants = new Variants(store, maxVariants, clock);
-        this.stagedPuts = new StagedPuts(store, variants, clock);
-        this.purgeSweeper = new PurgeSweeper(store, variants, stagedPuts, counters);
+        this.variants = new Variants(store, maxVariants, environment);
+        this.stagedPuts = new StagedPuts(store, variants, environment.clock());
+        this.purgeSweeper = new PurgeSweeper(store, variants, stagedPuts, counters, environment);
     }
 
     public ResponseStore store() {

@@ -3,15 +3,14 @@ package io.neurocache.edge.store;
 import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.slab.Slab;
-import java.time.Clock;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
@@ -36,16 +35,16 @@ public final class Variants {
 
     private final ResponseStore store;
     private final VariantLists lists;
-    private final Clock clock;
+    private final EdgeEnvironment environment;
     private final ReentrantLock[] stripes = new ReentrantLock[STRIPES];
 
     private final KeyChanges changes = new KeyChanges();
     private final PutPurgeTracker putPurgeTracker = new PutPurgeTracker();
 
-    Variants(ResponseStore store, int maxVariants, Clock clock) {
+    Variants(ResponseStore store, int maxVariants, EdgeEnvironment environment) {
         this.store = store;
         this.lists = new VariantLists(store, maxVariants);
-        this.clock = clock;
+        this.environment = environment;
         for (int i = 0; i < STRIPES; i++) {
             stripes[i] = new ReentrantLock();
         }
@@ -78,7 +77,7 @@ public final class Variants {
         long id =
                 vary.names().isEmpty() && !CacheKey.isConditional(cacheKey)
                         ? 0
-                        : ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE;
+                        : environment.random().nextLong() | Long.MIN_VALUE;
         return new Placement(cacheKey, route, vary, id);
     }
 
@@ -140,7 +139,7 @@ public final class Variants {
             }
             long handle = writer.commit();
             if (handle != Slab.NONE && placement.variantId() != 0) {
-                lists.add(placement, clock.millis());
+                lists.add(placement, environment.clock().millis());
             }
             return handle;
         } finally {
@@ -211,7 +210,7 @@ public final class Variants {
             Freshness updated =
                     switch (head.verdict(activePurges, cacheKey)) {
                         case CURRENT, PURGED -> freshness;
-                        case SOFT_PURGED -> freshness.staleFrom(clock.millis());
+                        case SOFT_PURGED -> freshness.staleFrom(environment.clock().millis());
                     };
             if (updated.equals(freshness)) {
                 return true;

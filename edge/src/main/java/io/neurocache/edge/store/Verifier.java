@@ -1,12 +1,11 @@
 package io.neurocache.edge.store;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
-import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -25,21 +24,13 @@ public final class Verifier implements AutoCloseable {
 
     private final Slab slab;
     private final EdgeCounters counters;
-    private final ThreadPoolExecutor thread;
+    private final Worker worker;
+    private final Semaphore places = new Semaphore(MAX_WAITING);
 
-    public Verifier(Slab slab, EdgeCounters counters) {
+    public Verifier(Slab slab, EdgeCounters counters, EdgeEnvironment environment) {
         this.slab = slab;
         this.counters = counters;
-        this.thread =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        10,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(MAX_WAITING),
-                        Thread.ofPlatform().name("edge-verify").daemon().factory(),
-                        new ThreadPoolExecutor.CallerRunsPolicy());
-        thread.allowCoreThreadTimeOut(true);
+        this.worker = environment.worker("edge-verify");
     }
 
     /**
@@ -50,10 +41,11 @@ public final class Verifier implements AutoCloseable {
      *     object is valid. An invalid one has been removed
      */
     public void check(long handle, EventLoop loop, Consumer<Boolean> next) {
-        if (slab.bodyLength(handle) <= INLINE_BYTES) {
+        if (slab.bodyLength(handle) <= INLINE_BYTES || !places.tryAcquire()) {
             next.accept(verify(handle));
         } else {
-            thread.execute(() -> {
+            worker.execute(() -> {
+                places.release();
                 boolean sound = verify(handle);
                 loop.execute(() -> next.accept(sound));
             });
@@ -70,14 +62,6 @@ public final class Verifier implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
-        try {
-            if (!thread.awaitTermination(
-                    Duration.ofSeconds(10).toMillis(), TimeUnit.MILLISECONDS)) {
-                thread.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 }

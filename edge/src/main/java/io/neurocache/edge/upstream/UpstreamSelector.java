@@ -12,6 +12,7 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.NameHashes;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -27,7 +28,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public final class UpstreamSelector {
     private final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
 
     /** Stands for the ID of the cluster while that is unknown. */
-    private final int ownId = ThreadLocalRandom.current().nextInt();
+    private final int ownId;
 
     private final OriginClient origins;
     private final PeerClient peers;
@@ -65,7 +65,9 @@ public final class UpstreamSelector {
             PeerClient peers,
             ObjectCatalog objects,
             Cluster cluster,
-            EdgeCounters counters) {
+            EdgeCounters counters,
+            EdgeEnvironment environment) {
+        this.ownId = environment.random().nextInt();
         this.origins = origins;
         this.peers = peers;
         this.objects = objects;

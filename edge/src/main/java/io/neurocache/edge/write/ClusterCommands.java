@@ -7,8 +7,8 @@ import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
-import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -26,14 +26,14 @@ final class ClusterCommands {
     private final ObjectCatalog objectCatalog;
     private final Supplier<Routes> routes;
     private final SyntheticResponses syntheticResponses;
-    private final Clock clock;
+    private final InstantSource clock;
 
     ClusterCommands(
             Cluster cluster,
             ObjectCatalog objectCatalog,
             Supplier<Routes> routes,
             SyntheticResponses syntheticResponses,
-            Clock clock) {
+            InstantSource clock) {
         this.clock = clock;
         this.routes = routes;
         this.cluster = cluster;

@@ -5,6 +5,8 @@ import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
@@ -12,7 +14,6 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
-import java.time.Clock;
 import java.util.function.Supplier;
 
 /**
@@ -40,7 +41,11 @@ public final class ObjectApi {
             CacheObserver observer,
             EdgeCounters counters,
             long maxBodyBytes,
-            Clock clock) {}
+            EdgeEnvironment environment) {
+        EdgeClock clock() {
+            return environment.clock();
+        }
+    }
 
     /**
      * Creates the API for the objects of this edge.
@@ -57,7 +62,7 @@ public final class ObjectApi {
             CacheObserver observer,
             EdgeCounters counters,
             Limits limits,
-            Clock clock) {
+            EdgeEnvironment environment) {
         this.shared =
                 new Shared(
                         objects.store(),
@@ -65,12 +70,13 @@ public final class ObjectApi {
                         objects.stagedPuts(),
                         new KeyLocks(limits.maxWaiters()),
                         cluster,
-                        new ClusterCommands(cluster, objectCatalog, routes, responses, clock),
+                        new ClusterCommands(
+                                cluster, objectCatalog, routes, responses, environment.clock()),
                         responses,
                         observer,
                         counters,
                         Math.min(objects.store().maxBodyBytes(), limits.maxBodyBytes()),
-                        clock);
+                        environment);
     }
 
     /** Handles {@code PUT /cache/{key}}. */

@@ -23,7 +23,6 @@ import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Handles {@code PUT /cache/{key}}. The body is written to the slab as it arrives. The complete
@@ -61,7 +60,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private final Fields storedFields;
     private final ObjectWriter writer;
     private final BodyDigest digest = new BodyDigest();
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private Phase phase = Phase.RECEIVING;
 
     /** Its slot among the PUTs of the key that record purges; valid in {@link Phase#PURGING}. */
@@ -84,7 +83,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         this.exchange = exchange;
         this.key = key;
         this.condition = condition;
-        this.storedFields = storedFields(exchange.request().fields(), key, shared.clock().millis());
+        this.startNanos = shared.clock().nanoTime();
+        this.storedFields = storedFields(exchange.request().fields(), key);
         this.writer =
                 shared.store().headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
     }
@@ -106,7 +106,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
     }
 
-    private static Fields storedFields(Fields sent, String key, long now) {
+    private Fields storedFields(Fields sent, String key) {
+        long now = shared.clock().millis();
         Fields endToEnd = HopByHop.endToEnd(sent);
         Fields.Builder storedFields = Fields.builder();
         for (String name : KEPT) {
@@ -117,7 +118,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         if (type != null) {
             storedFields.add("Content-Type", type);
         }
-        String tag = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+        String tag = HexFormat.of().toHexDigits(shared.environment().random().nextLong());
         storedFields.add("Date", HttpDate.format(now));
         storedFields.add("Last-Modified", HttpDate.format(now));
         storedFields.add("ETag", '"' + tag + '"');
@@ -270,7 +271,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private void stored(Cluster.Outcome outcome, int status) {
         shared.counters().stored.increment();
-        long micros = Math.max(0, (System.nanoTime() - startNanos) / 1_000);
+        long micros = Math.max(0, (shared.clock().nanoTime() - startNanos) / 1_000);
         CacheObserver.FillInfo how =
                 new CacheObserver.FillInfo(writer.written(), CacheObserver.FillInfo.CLIENT, micros);
         shared.observer().stored(key, CacheObserver.NO_ID, how);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.access.PasswordCheck.Result;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -26,7 +27,7 @@ final class PasswordCheckTest {
                     "longer", Crypt.crypt("x".repeat(257), SALT),
                     "broken", "$5$");
 
-    private final PasswordCheck passwords = new PasswordCheck();
+    private final PasswordCheck passwords = new PasswordCheck(EdgeEnvironment.real());
     private final BlockingQueue<String> results = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> proceed = new CompletableFuture<>();
 

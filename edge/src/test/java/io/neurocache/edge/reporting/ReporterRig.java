@@ -1,6 +1,7 @@
 package io.neurocache.edge.reporting;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
@@ -16,6 +17,7 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
+import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
@@ -24,11 +26,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A reporter on a real slab, with a catalog, cluster and clock that the test controls. */
@@ -42,21 +45,18 @@ final class ReporterRig implements AutoCloseable {
     final FakeLease cluster = new FakeLease();
     final ResponseStore store;
     final CatalogReporter catalogReporter;
-    private long nanos = 1;
+    private final EmbeddedChannel channel = new EmbeddedChannel();
 
     private ReporterRig(ResponseStore store, FakeCatalog directory) {
         this.store = store;
         this.directory = directory;
-        StagedPuts pending = new StoredObjects(store, counters, 8, Clock.systemUTC()).stagedPuts();
+        channel.freezeTime();
+        var environment =
+                new LoopEnvironment(
+                        channel.eventLoop(), Instant.ofEpochMilli(NOW_MILLIS), new Random(0));
+        StagedPuts pending = new StoredObjects(store, counters, 8, environment).stagedPuts();
         this.catalogReporter =
-                new CatalogReporter(
-                        store,
-                        pending,
-                        cluster,
-                        directory,
-                        counters,
-                        () -> Instant.ofEpochMilli(NOW_MILLIS),
-                        () -> nanos);
+                new CatalogReporter(store, pending, cluster, directory, counters, environment);
     }
 
     static ReporterRig open(Path folder) throws IOException {
@@ -150,10 +150,11 @@ final class ReporterRig implements AutoCloseable {
 
     /** Advances the clock and runs the reporter when it is due. */
     void pass(Duration time) {
-        long end = nanos + time.toNanos();
-        while (nanos - end < 0) {
-            long wait = catalogReporter.runOnce();
-            nanos += Math.clamp(wait, 1_000_000, Math.max(1_000_000, end - nanos));
+        long left = time.toNanos();
+        while (left > 0) {
+            long step = Math.clamp(catalogReporter.runOnce(), 1_000_000, Math.max(1_000_000, left));
+            channel.advanceTimeBy(step, TimeUnit.NANOSECONDS);
+            left -= step;
         }
     }
 

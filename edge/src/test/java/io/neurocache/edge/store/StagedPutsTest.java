@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
@@ -22,7 +23,6 @@ import io.neurocache.slab.WriteResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -60,7 +60,7 @@ class StagedPutsTest {
                         LruPolicy::new,
                         EvictionListener.NONE,
                         new EdgeCounters());
-        variants = new Variants(store, 8, Clock.systemUTC());
+        variants = new Variants(store, 8, EdgeEnvironment.real());
         stagedPuts = new StagedPuts(store, variants, () -> clock);
     }
 

@@ -1,4 +1,4 @@
-package io.neurocache.edge.compression;
+package io.neurocache.edge.environment;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
