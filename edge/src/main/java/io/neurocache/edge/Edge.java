@@ -206,6 +206,13 @@ public final class Edge extends EdgeCore {
         return servers.addresses();
     }
 
+    @Override
+    List<Integer> sitePorts() {
+        SiteServers sites = siteServers;
+        List<Integer> ports = sites == null ? List.of() : sites.visiblePorts();
+        return ports.isEmpty() ? List.of(address().getPort()) : ports;
+    }
+
     private HttpServer server() {
         HttpServer running = server;
         if (running == null) {

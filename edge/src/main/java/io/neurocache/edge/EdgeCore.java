@@ -21,6 +21,7 @@ import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
@@ -149,7 +150,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreamRequests = new UpstreamRequestBuilder(upstreams::pseudonym);
         compressor = new Compressor(objects, cluster, counters, environment);
         RequestHistory history = new RequestHistory();
-        explainer = new UrlExplainer(objects, cluster, routes::get, history, clock);
+        explainer = new UrlExplainer(objects, cluster, this::names, history, clock);
         activeFills =
                 new ActiveFills(
                         objects.store(),
@@ -217,7 +218,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         objects,
                         cluster,
                         objectCatalog,
-                        routes::get,
+                        this::names,
                         responses,
                         observer,
                         counters,
@@ -372,6 +373,16 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns the counters of the cache. */
     public EdgeCounters counters() {
         return counters;
+    }
+
+    /** Returns the parser for the names that operators enter, by the active routes. */
+    public NameParser names() {
+        return new NameParser(routes(), sitePorts());
+    }
+
+    /** Returns the ports at which visitors reach the sites. */
+    List<Integer> sitePorts() {
+        return List.of();
     }
 
     /** Returns the active routes. */

@@ -83,6 +83,11 @@ final class SiteServers implements AutoCloseable {
                 .orElse(HTTPS_PORT);
     }
 
+    /** Returns the ports that visitors use. */
+    List<Integer> visiblePorts() {
+        return all.stream().map(Running::visiblePort).toList();
+    }
+
     /** Returns the bound addresses, such as {@code https://0.0.0.0:443}. */
     List<String> addresses() {
         return all.stream()

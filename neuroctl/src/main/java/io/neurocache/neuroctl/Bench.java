@@ -183,7 +183,7 @@ final class Bench {
             return measure("GET " + path, 1000, connector, arguments, io);
         } finally {
             if (isOwn) {
-                io.client().purge(Target.KEYS, object.keys(), false);
+                io.client().purge(Target.KEYS, List.of(ByteString.utf8(object.name())), false);
             }
         }
     }

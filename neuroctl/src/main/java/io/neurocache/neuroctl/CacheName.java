@@ -1,7 +1,6 @@
 package io.neurocache.neuroctl;
 
 import io.neurocache.raft.ByteString;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -72,16 +71,6 @@ record CacheName(String scheme, String host, String target) {
     /** Returns the URL of the page, or the key. */
     String name() {
         return isPage() ? scheme + "://" + host + target : target;
-    }
-
-    /** Returns the keys in the catalog; pages are cached for http and https separately. */
-    List<ByteString> keys() {
-        if (!isPage()) {
-            return List.of(ByteString.utf8(target));
-        }
-        String other = scheme.equals("http") ? "https" : "http";
-        String rest = "://" + host + target;
-        return List.of(ByteString.utf8(scheme + rest), ByteString.utf8(other + rest));
     }
 
     /** Returns the path of the request that gets the object from an edge. */

@@ -28,7 +28,7 @@ final class CachePurge {
                       neuroctl cache purge --prefix https://example.com/img/ --dry-run
 
                     Arguments:
-                      [KEY...]               URL of a page, or key as in /cache/KEY.
+                      [KEY...]               URL or path of a page, or key as in /cache/KEY.
 
                     Options:
                       --tag T...             All objects with this tag. Repeatable.
@@ -60,16 +60,7 @@ final class CachePurge {
             throw arguments.usage(
                     "cache purge takes exactly one of KEY..., --tag T, --prefix P and --all");
         }
-        List<String> names =
-                switch (target) {
-                    case ALL -> List.of();
-                    case TAGS -> texts;
-                    case KEYS, PREFIX ->
-                            texts.stream().map(text -> CacheName.of(text).name()).toList();
-                };
-        if (target != Target.ALL) {
-            var _ = arguments.names(names); // Rejects what no edge accepts.
-        }
+        List<String> names = target == Target.ALL ? List.of() : texts;
         String named = arguments.value("--edge");
         if (arguments.has("--dry-run")) {
             io.out().line(count(target, names, named, io) + " would be purged");
@@ -81,10 +72,12 @@ final class CachePurge {
             io.confirm(count + " would be purged on all edges");
         }
         Json reply = purge(target, names, arguments.has("--soft"), named, io);
-        boolean isFound = reply.text("/found").equals("true");
+        String found = reply.text("/found");
+        boolean isFound = !found.equals("false");
         if (io.format().isObject()) {
             long index = Long.parseLong(reply.text("/index"));
-            io.object(new JsonObject().put("index", index).put("found", isFound));
+            JsonObject json = new JsonObject().put("index", index);
+            io.object(found.isEmpty() ? json : json.put("found", isFound));
         } else if (io.format() == Format.TABLE && isFound) {
             io.info(
                     "purged on all edges"

@@ -7,6 +7,8 @@ import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -40,6 +42,7 @@ final class CatalogCommands {
                       --limit N              Maximum number of objects, up to 1000000000. Default: 1000.
                       --after KEY            Start after this key.
                       --read HOW             linearizable (default), or stale: may return old data.
+                      --edge HOST:PORT       HTTP address of an edge. Default: the first to respond.
                     """,
                     CatalogCommands::list);
 
@@ -55,10 +58,11 @@ final class CatalogCommands {
                       neuroctl cache stat logo --json
 
                     Arguments:
-                      KEY                    URL of a page, or key as in /cache/KEY.
+                      KEY                    URL or path of a page, or key as in /cache/KEY.
 
                     Options:
                       --read HOW             linearizable (default), or stale: may return old data.
+                      --edge HOST:PORT       HTTP address of an edge. Default: the first to respond.
                     """,
                     CatalogCommands::stat);
 
@@ -80,10 +84,12 @@ final class CatalogCommands {
                       --by WHAT              requests (default), or bytes: requests times size.
                       --prefix P             Only URLs or keys with this prefix.
                       --read HOW             linearizable (default), or stale: may return old data.
+                      --edge HOST:PORT       HTTP address of an edge. Default: the first to respond.
                     """,
                     CatalogCommands::top);
 
     private static final int MAX_LIMIT = 1_000_000_000;
+    private static final int MAX_NAMES_BYTES = 1 << 20;
     private static final int MAX_TOP = 10_000;
     private static final double TOP_SECONDS = 2;
 
@@ -127,13 +133,41 @@ final class CatalogCommands {
         }
     }
 
+    /**
+     * Returns the keys or prefixes that a name stands for. Only an edge knows the sites and their
+     * keys. It is not needed for a name that the catalog has as it is.
+     *
+     * @param kind "key" or "prefix"
+     */
+    private static List<ByteString> stored(String kind, String name, Arguments arguments, Io io)
+            throws IOException {
+        ByteString literal = ByteString.utf8(name);
+        if (name.isEmpty()
+                || io
+                        .client()
+                        .entries(literal, ByteString.EMPTY, 1, arguments.read())
+                        .entries()
+                        .stream()
+                        .anyMatch(entry -> kind.equals("prefix") || entry.key().equals(literal))) {
+            return List.of(literal);
+        }
+        try (EdgeClient edge = EdgeClient.connect(arguments.value("--edge"), io)) {
+            String query = kind + "=" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+            return Json.parse(edge.text("/admin/names?" + query, MAX_NAMES_BYTES))
+                    .texts("/names")
+                    .stream()
+                    .map(ByteString::utf8)
+                    .toList();
+        }
+    }
+
     private static int list(Arguments arguments, Io io) throws IOException {
         ByteString after = ByteString.utf8(arguments.value("--after"));
         int limit = arguments.number("--limit", 1000, 1, MAX_LIMIT);
         ObjectStream objects = new ObjectStream("objects", io);
         ByteString[] last = {after};
         boolean hasMore = false;
-        for (ByteString prefix : CacheName.of(arguments.at(0)).keys()) {
+        for (ByteString prefix : stored("prefix", arguments.at(0), arguments, io)) {
             hasMore =
                     forEach(
                             io.client(),
@@ -188,7 +222,7 @@ final class CatalogCommands {
     }
 
     private static int stat(Arguments arguments, Io io) throws IOException {
-        for (ByteString key : CacheName.of(arguments.at(0)).keys()) {
+        for (ByteString key : stored("key", arguments.at(0), arguments, io)) {
             List<CacheEntry> found =
                     io.client().entries(key, ByteString.EMPTY, 1, arguments.read()).entries();
             if (!found.isEmpty() && found.getFirst().key().equals(key)) {
@@ -198,10 +232,7 @@ final class CatalogCommands {
             }
         }
         throw CommandException.notFound(
-                "no edge has reported the object",
-                CacheName.of(arguments.at(0)).isPage()
-                        ? "neuroctl explain says under which key the routes store a URL"
-                        : "neuroctl cache ls lists the cached objects");
+                "no edge has reported the object", "neuroctl explain says why a URL is not cached");
     }
 
     // ---- The most requested objects.
@@ -269,7 +300,7 @@ final class CatalogCommands {
         boolean isFirst = earlier.isEmpty();
         Map<ByteString, Seen> current = new HashMap<>();
         PriorityQueue<Ranked> top = new PriorityQueue<>(Ranked.ORDER.reversed());
-        for (ByteString prefix : CacheName.of(arguments.value("--prefix")).keys()) {
+        for (ByteString prefix : stored("prefix", arguments.value("--prefix"), arguments, io)) {
             forEach(
                     io.client(),
                     prefix,

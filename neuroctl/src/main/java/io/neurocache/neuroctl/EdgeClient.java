@@ -317,6 +317,8 @@ final class EdgeClient implements AutoCloseable {
                         ? new String(message, StandardCharsets.UTF_8).strip()
                         : "the edge responded with " + response.status();
         return switch (response.status()) {
+            case 400 ->
+                    CommandException.usage(text, "docs/reference/http.md describes the requests");
             case 401, 403 ->
                     new CommandException(
                             ExitCode.UNAUTHORIZED,

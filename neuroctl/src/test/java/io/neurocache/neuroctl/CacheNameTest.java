@@ -3,7 +3,6 @@ package io.neurocache.neuroctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +21,7 @@ class CacheNameTest {
     })
     void urlsAndKeysAreUnderstood(String text, String key, String path) throws IOException {
         CacheName name = CacheName.of(text);
-        assertEquals(ByteString.utf8(key), name.keys().getFirst());
+        assertEquals(key, name.name());
         assertEquals(path, name.path());
     }
 

@@ -361,26 +361,6 @@ class NeuroctlIT {
                 "{\"key\":\"img/a\",\"size\":1234,\"hash\":\"%s\",\"expires\":60,\"access_count\":7,\"edges\":[1,3]}\n"
                         .formatted("00".repeat(32)),
                 out.toString(UTF_8));
-        assertEquals(3, against(replies, "cache", "stat", "img"));
-    }
-
-    private static CacheEntry entry(String key, int... edges) {
-        CacheObject object = new CacheObject(10, ByteString.wrap(new byte[32]), 60);
-        return new CacheEntry(ByteString.utf8(key), object, 7, 9, 8, 0, edges);
-    }
-
-    @Test
-    void aPageIsFoundByItsUrl() throws IOException {
-        CacheEntry page = entry("https://shop.example/img/3.jpg", 1);
-        Function<Request, Reply> replies =
-                r -> {
-                    boolean isFound = ((EdgeRequest.Entries) r).prefix().equals(page.key());
-                    return new Reply.Entries(isFound ? List.of(page) : List.of(), false);
-                };
-        assertEquals(0, against(replies, "cache", "stat", "http://Shop.Example:80/img/3.jpg"));
-        assertEquals(3, against(replies, "cache", "stat", "http://other.example/img/3.jpg"));
-        assertEquals(0, against(replies, "cache", "ls", "http://shop.example/img/3.jpg"));
-        assertTrue(out.toString(UTF_8).endsWith("n1\t7\t000000000000\n"), out.toString(UTF_8));
     }
 
     @Test

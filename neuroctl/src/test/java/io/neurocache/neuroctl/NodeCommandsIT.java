@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.neurocache.cluster.client.FakeServer;
+import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
@@ -43,6 +45,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that read what a node reports over HTTP, against a node with fixed pages. */
 class NodeCommandsIT {
+    private static final CacheEntry PAGE =
+            new CacheEntry(
+                    ByteString.utf8("https://example.com/a"),
+                    new CacheObject(10, ByteString.wrap(new byte[32]), 60),
+                    7,
+                    9,
+                    8,
+                    0,
+                    new int[] {1});
+
     @TempDir Path folder;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -108,6 +120,9 @@ class NodeCommandsIT {
             case ServerRequest.Status _ -> new Reply.Status(HealthTest.status(1, "leader"));
             case KvRequest.Get _ -> new Reply.Found(ByteString.utf8("3 it needs a restart"), 1);
             case EdgeRequest.Prefetch _, KvRequest.Put _ -> new Reply.Written(1);
+            case EdgeRequest.Entries wanted ->
+                    new Reply.Entries(
+                            wanted.prefix().equals(PAGE.key()) ? List.of(PAGE) : List.of(), false);
             default -> new Reply.Done();
         };
     }
@@ -174,7 +189,7 @@ class NodeCommandsIT {
     @Test
     void anEdgePurgesBecauseItKnowsTheKeysOfAUrl() {
         pages.put("/purge", "{\"index\":17,\"found\":true}");
-        assertEquals(0, run("cache", "purge", "https://EXAMPLE.com/a?utm_source=x", "img/b"));
+        assertEquals(0, run("cache", "purge", "https://example.com/a?utm_source=x", "img/b"));
         assertEquals("purged on all edges\n", err.toString(UTF_8));
         assertEquals(0, run("cache", "purge", "--tag", "a", "--tag", "b", "--soft"));
         assertTrue(err.toString(UTF_8).contains("objects with a tag are not counted"));
@@ -198,13 +213,30 @@ class NodeCommandsIT {
         targets.clear();
         assertEquals(2, run("cache", "purge"));
         assertEquals(2, run("cache", "purge", "a", "--all"));
-        assertEquals(2, run("cache", "purge", "a\tb"));
         assertEquals(List.of(), targets);
+        statuses.put("/purge", 400);
+        assertEquals(2, run("cache", "purge", "/img/*"));
+    }
+
+    @Test
+    void anEdgeCompletesNamesThatTheCatalogDoesNotHave() {
+        assertEquals(0, run("cache", "stat", "https://example.com/a"));
+        assertEquals(List.of(), targets);
+
+        pages.put(
+                "/admin/names", "{\"names\":[\"http://example.com/a\",\"https://example.com/a\"]}");
+        assertEquals(0, run("cache", "stat", "/a"));
+        assertEquals(0, run("cache", "ls", "/a*"));
+        assertTrue(out.toString(UTF_8).endsWith("n1\t7\t000000000000\n"), out::toString);
+        assertEquals(List.of("/admin/names?key=%2Fa", "/admin/names?prefix=%2Fa*"), targets);
+
+        pages.put("/admin/names", "{\"names\":[\"https://example.com/b\"]}");
+        assertEquals(3, run("cache", "stat", "/b"));
     }
 
     @Test
     void purgingAPrefixShowsTheCountAndNeedsConfirmation() {
-        pages.put("/purge", "{\"index\":17,\"found\":true}");
+        pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
         assertEquals(2, run("cache", "purge", "--prefix", "img/"));
         assertTrue(err.toString(UTF_8).contains("1 object would be purged"), err::toString);

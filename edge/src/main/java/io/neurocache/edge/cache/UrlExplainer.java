@@ -2,7 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.environment.EdgeClock;
@@ -11,7 +11,6 @@ import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.RequestHistory;
 import io.neurocache.edge.explain.StoredCopy;
 import io.neurocache.edge.explain.UrlReport;
-import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -23,39 +22,35 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Locale;
+import java.util.Comparator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what the edge knows of a URL. Never sends a request. Safe from any thread. */
 public final class UrlExplainer {
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private final ResponseStore store;
     private final Variants variants;
     private final Cluster cluster;
-    private final Supplier<Routes> routes;
+    private final Supplier<NameParser> names;
     private final RequestHistory history;
     private final EdgeClock clock;
 
     /**
      * Creates an explainer.
      *
-     * @param routes returns the active routes
+     * @param names returns the parser for the active routes
      */
     public UrlExplainer(
             StoredObjects objects,
             Cluster cluster,
-            Supplier<Routes> routes,
+            Supplier<NameParser> names,
             RequestHistory history,
             EdgeClock clock) {
         this.store = objects.store();
         this.variants = objects.variants();
         this.cluster = cluster;
-        this.routes = routes;
+        this.names = names;
         this.history = history;
         this.clock = clock;
     }
@@ -63,34 +58,46 @@ public final class UrlExplainer {
     /**
      * Returns what is known of a URL.
      *
-     * @param url as in the address bar of a browser, or only its path, or {@code /cache/KEY}. A
-     *     path belongs to the only site, or without sites to the host of the last request
+     * @param url see {@link NameParser}. Without sites, a path belongs to the host of the last
+     *     request
      * @param question the request of the operator
      * @throws IllegalArgumentException if it is not a URL; the message says what to enter
      */
     public UrlReport explain(String url, RequestHead question) {
-        Routes active = routes.get();
-        String text = encoded(url.strip());
-        if (text.startsWith(CacheRequest.CACHE_PATH)) {
-            String key = CacheKey.canonical(text.substring(CacheRequest.CACHE_PATH.length()));
-            return report(CacheRequest.ofKey(active, get("http", "", "/" + key), key, 0), null);
+        NameParser parser = names.get();
+        String last = history.lastPage();
+        String lastHost = last.isEmpty() ? question.authority() : CacheKey.authority(last);
+        String text = url.strip();
+        if (parser.routes().sites().hosts().isEmpty()
+                && text.startsWith("/")
+                && !CacheKey.isPage(text)) {
+            text =
+                    (last.isEmpty() ? question.scheme() : CacheKey.scheme(last))
+                            + "://"
+                            + lastHost
+                            + text;
         }
-        String page = text.startsWith("/") ? onlyHost(active, question) + text : text;
-        String full = CacheKey.isPage(page) ? page : question.scheme() + "://" + page;
-        String name = CacheKey.withoutScheme(full);
-        String authority = CacheKey.authority(name);
-        if (!Authority.isValid(authority) || !(isKnown(active, authority) || isHost(authority))) {
-            throw new IllegalArgumentException(
-                    "enter a URL such as https://example.com/page, or a path such as /page");
+        // Of several meanings, the one that visitors use tells most.
+        Comparator<UrlReport> order =
+                Comparator.comparing((UrlReport report) -> report.copy() == null)
+                        .thenComparing(report -> report.route() == null)
+                        .thenComparing(report -> !report.request().authority().equals(lastHost));
+        return parser.parse(text).stream()
+                .map(name -> report(parser.routes(), name))
+                .min(order)
+                .orElseThrow();
+    }
+
+    private UrlReport report(Routes routes, String name) {
+        if (!CacheKey.isPage(name)) {
+            return report(CacheRequest.ofKey(routes, get("http", "", "/" + name), name, 0), null);
         }
-        int schemeLength = CacheKey.schemeLength(full);
-        String scheme = schemeLength == 0 ? "https" : full.substring(0, schemeLength - 1);
         RequestHead request =
-                get(scheme.toLowerCase(Locale.ROOT), authority, CacheKey.target(name));
+                get(CacheKey.scheme(name), CacheKey.authority(name), CacheKey.target(name));
         UrlPath path = UrlPath.of(request.target());
         return report(
-                CacheRequest.ofPage(active, request, request.scheme(), path, 0, null),
-                active.sites().find(authority));
+                CacheRequest.ofPage(routes, request, request.scheme(), path, 0, null),
+                routes.sites().find(request.authority()));
     }
 
     /** Adds hits to the history of a key. */
@@ -100,54 +107,6 @@ public final class UrlExplainer {
 
     private static RequestHead get(String scheme, String authority, String target) {
         return new RequestHead("GET", scheme, authority, target, Fields.EMPTY);
-    }
-
-    private static boolean isKnown(Routes active, String authority) {
-        return active.sites().find(authority) != null || active.names(authority);
-    }
-
-    /** Returns whether a text looks like a host and not like a word. */
-    private static boolean isHost(String authority) {
-        return authority.equals("localhost") || authority.contains(".") || authority.contains(":");
-    }
-
-    /** Returns scheme and host for a path: those that visitors use, with their port. */
-    private String onlyHost(Routes active, RequestHead question) {
-        List<String> hosts =
-                active.sites().values().stream()
-                        .map(site -> site.hosts().getFirst())
-                        .filter(HostMap::isName)
-                        .toList();
-        if (hosts.size() > 1) {
-            throw new IllegalArgumentException(
-                    "this node has several sites: enter the whole URL, such as https://"
-                            + hosts.getFirst()
-                            + "/");
-        }
-        String last = history.lastPage();
-        if (!last.isEmpty()
-                && (hosts.isEmpty() || active.sites().find(CacheKey.authority(last)) != null)) {
-            return CacheKey.scheme(last) + "://" + CacheKey.authority(last);
-        }
-        return hosts.isEmpty()
-                ? question.scheme() + "://" + question.authority()
-                : "https://" + hosts.getFirst();
-    }
-
-    /** Encodes what browsers show decoded, and removes the fragment. */
-    private static String encoded(String url) {
-        int fragment = url.indexOf('#');
-        StringBuilder encoded = new StringBuilder();
-        for (byte b :
-                url.substring(0, fragment < 0 ? url.length() : fragment)
-                        .getBytes(StandardCharsets.UTF_8)) {
-            if (b > ' ' && b < 0x7f) {
-                encoded.append((char) b);
-            } else {
-                HEX.toHexDigits(encoded.append('%'), b);
-            }
-        }
-        return encoded.toString();
     }
 
     private UrlReport report(CacheRequest request, @Nullable Site site) {

@@ -196,6 +196,13 @@ public final class Routes {
                 && list().stream().anyMatch(rule -> rule.conditions().host().equals(name));
     }
 
+    /** Returns whether a site or a general rule takes requests for a host. */
+    boolean serves(String host) {
+        String name = HostMap.normalized(host);
+        return sites.find(host) != null
+                || list().stream().anyMatch(rule -> rule.conditions().allowHost(name));
+    }
+
     /**
      * Returns the route of a request, or null if no rule gives it an origin or a redirect. Takes
      * linear time, and does not allocate for ordinary requests and patterns of up to 64 states.
@@ -234,7 +241,10 @@ public final class Routes {
         return List.copyOf(keys);
     }
 
-    /** Returns {@link #prefixOf} by these routes and by earlier ones. A purge must cover all. */
+    /**
+     * Returns the prefixes under which responses for a prefix of URLs may be stored, without their
+     * scheme, by these routes and by earlier ones. A purge must cover all.
+     */
     public List<String> prefixesOf(String prefix) {
         return Stream.concat(withFormer().map(routes -> routes.prefixOf(prefix)), Stream.of(prefix))
                 .map(CacheKey::withoutScheme)
@@ -246,7 +256,7 @@ public final class Routes {
      * Returns the prefix that covers the stored responses of a prefix of URLs. It differs if the
      * hosts of a site share their pages.
      */
-    public String prefixOf(String prefix) {
+    private String prefixOf(String prefix) {
         Site site = CacheKey.isPage(prefix) ? sites.find(CacheKey.authority(prefix)) : null;
         String shared = site == null ? "" : site.sharedHost();
         return shared.isEmpty()

@@ -5,6 +5,7 @@ import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * Submits the purges and PUTs of requests to the cluster and calls back on the exchange's event
@@ -48,26 +50,32 @@ final class ClusterCommands {
      *     disconnected
      */
     void purge(Exchange exchange, Purge purge, Consumer<Outcome> done) {
+        purge(exchange, purge.target(), purge.names(), purge.isSoft(), done);
+    }
+
+    /** Submits a purge of any number of keys or prefixes. */
+    void purge(
+            Exchange exchange,
+            Target target,
+            List<String> names,
+            boolean isSoft,
+            Consumer<Outcome> done) {
         Routes active = routes.get();
-        List<Purge> parts =
-                switch (purge.target()) {
+        Stream<List<String>> groups =
+                switch (target) {
                     case KEYS ->
-                            purge.names().stream()
+                            names.stream()
                                     .flatMap(name -> active.keysOf(name).stream())
                                     .distinct()
-                                    .gather(Gatherers.windowFixed(Purge.MAX_NAMES))
-                                    .map(keys -> new Purge(Purge.Target.KEYS, keys, purge.isSoft()))
-                                    .toList();
+                                    .gather(Gatherers.windowFixed(Purge.MAX_NAMES));
                     case PREFIX ->
-                            active.prefixesOf(purge.names().getFirst()).stream()
-                                    .map(prefix ->
-                                            new Purge(
-                                                    Purge.Target.PREFIX,
-                                                    List.of(prefix),
-                                                    purge.isSoft()))
-                                    .toList();
-                    case TAGS, ALL -> List.of(purge);
+                            names.stream()
+                                    .flatMap(name -> active.prefixesOf(name).stream())
+                                    .distinct()
+                                    .map(List::of);
+                    case TAGS, ALL -> Stream.of(names);
                 };
+        List<Purge> parts = groups.map(group -> new Purge(target, group, isSoft)).toList();
         purge(parts, false, onEventLoop(exchange, done));
     }
 

@@ -4,7 +4,7 @@ import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
@@ -37,6 +37,7 @@ public final class ObjectApi {
             KeyLocks keyLocks,
             Cluster cluster,
             ClusterCommands commands,
+            Supplier<NameParser> names,
             SyntheticResponses responses,
             CacheObserver observer,
             EdgeCounters counters,
@@ -50,14 +51,14 @@ public final class ObjectApi {
     /**
      * Creates the API for the objects of this edge.
      *
-     * @param routes returns the active routes, which know the keys of a URL
+     * @param names returns the parser for the active routes, which know the keys of a URL
      * @param observer is notified of stored objects
      */
     public ObjectApi(
             StoredObjects objects,
             Cluster cluster,
             ObjectCatalog objectCatalog,
-            Supplier<Routes> routes,
+            Supplier<NameParser> names,
             SyntheticResponses responses,
             CacheObserver observer,
             EdgeCounters counters,
@@ -71,7 +72,12 @@ public final class ObjectApi {
                         new KeyLocks(limits.maxWaiters()),
                         cluster,
                         new ClusterCommands(
-                                cluster, objectCatalog, routes, responses, environment.clock()),
+                                cluster,
+                                objectCatalog,
+                                () -> names.get().routes(),
+                                responses,
+                                environment.clock()),
+                        names,
                         responses,
                         observer,
                         counters,

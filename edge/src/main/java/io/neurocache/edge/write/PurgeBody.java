@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
-import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.slab.Slab;
 import java.io.IOException;
@@ -35,8 +34,8 @@ final class PurgeBody {
 
     /** The result of parsing. */
     sealed interface Result {
-        /** The body is valid. */
-        record Accepted(Purge purge) implements Result {}
+        /** The body is valid. Keys and prefixes are as they were written. */
+        record Accepted(Target target, List<String> names, boolean isSoft) implements Result {}
 
         /**
          * The body is invalid.
@@ -62,7 +61,7 @@ final class PurgeBody {
     /** Parses a body in UTF-8. */
     static Result read(byte[] body) {
         try (JsonParser parser = JSON.createParser(body)) {
-            return new Result.Accepted(new PurgeBody(parser).purge());
+            return new PurgeBody(parser).purge();
         } catch (InvalidBody invalid) {
             return invalid.rejected();
         } catch (JsonProcessingException e) {
@@ -78,7 +77,7 @@ final class PurgeBody {
         return line.endsWith(".") ? line : line + ".";
     }
 
-    private Purge purge() throws IOException, InvalidBody {
+    private Result purge() throws IOException, InvalidBody {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
             throw new InvalidBody("The body must be a JSON object with " + TARGETS + ".");
         }
@@ -92,7 +91,7 @@ final class PurgeBody {
         if (chosen == null) {
             throw new InvalidBody("Nothing to purge: the body needs " + TARGETS + ".");
         }
-        return new Purge(chosen, names, Boolean.TRUE.equals(soft));
+        return new Result.Accepted(chosen, names, Boolean.TRUE.equals(soft));
     }
 
     private void field(String name) throws IOException, InvalidBody {
@@ -169,20 +168,8 @@ final class PurgeBody {
             throw new InvalidBody(
                     "\"" + field + "\" contains a string of more than " + max + " characters.");
         }
-        // A key is visible ASCII, as in the request. A tag may contain spaces.
-        int least = isTag ? ' ' : ' ' + 1;
-        if (!text.chars().allMatch(c -> c >= least && c < 0x7f)) {
-            throw new InvalidBody(
-                    "\""
-                            + field
-                            + "\" contains an invalid character: use "
-                            + (isTag
-                                    ? "printable ASCII."
-                                    : "visible ASCII, and percent-encode others as in the"
-                                            + " request."));
-        }
-        if (!isTag && CacheKey.withoutScheme(text).startsWith("///")) {
-            throw new InvalidBody("\"" + field + "\" has no host after \"//\".");
+        if (isTag && !text.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
+            throw new InvalidBody("\"tags\" contains an invalid character: use printable ASCII.");
         }
         return text;
     }
@@ -195,7 +182,8 @@ final class PurgeBody {
         };
     }
 
-    private static String printable(String name) {
+    /** Returns the start of a text, to be quoted in a message. */
+    static String printable(String name) {
         String cut = name.length() > 40 ? name.substring(0, 40) + "…" : name;
         return cut.replaceAll("[^\\x20-\\x7e…]", "?");
     }

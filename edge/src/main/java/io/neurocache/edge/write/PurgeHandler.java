@@ -2,9 +2,12 @@ package io.neurocache.edge.write;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Handles {@code POST /purge}. When the client gets its response, no edge serves the purged objects
@@ -37,21 +40,56 @@ final class PurgeHandler {
 
     private void submit(byte[] body) {
         switch (PurgeBody.read(body)) {
-            case PurgeBody.Result.Accepted(Purge purge) ->
-                    shared.commands().purge(exchange, purge, this::respond);
+            case PurgeBody.Result.Accepted purge -> submit(purge);
             case PurgeBody.Result.Rejected(String message) ->
                     shared.responses().text(exchange, 400, message);
         }
     }
 
-    private void respond(Cluster.Outcome outcome) {
+    private void submit(PurgeBody.Result.Accepted purge) {
+        NameParser parser = shared.names().get();
+        List<String> names = new ArrayList<>();
+        for (String name : purge.names()) {
+            try {
+                names.addAll(
+                        switch (purge.target()) {
+                            case KEYS -> parser.parse(name);
+                            case PREFIX -> parser.parsePrefix(name);
+                            case TAGS, ALL -> List.of(name);
+                        });
+            } catch (IllegalArgumentException e) {
+                String text =
+                        "Nothing was purged, because of \""
+                                + PurgeBody.printable(name)
+                                + "\": "
+                                + e.getMessage()
+                                + ".";
+                shared.responses().text(exchange, 400, text);
+                return;
+            }
+        }
+        boolean isOfKeys = purge.target() == Purge.Target.KEYS;
+        shared.commands()
+                .purge(
+                        exchange,
+                        purge.target(),
+                        names,
+                        purge.isSoft(),
+                        outcome -> respond(outcome, isOfKeys));
+    }
+
+    /** Responds. Edges only look for the objects of keys, so other purges cannot tell of a find. */
+    private void respond(Cluster.Outcome outcome, boolean isOfKeys) {
         switch (outcome) {
             case Cluster.Outcome.Done(long index, boolean isFound) ->
                     shared.responses()
                             .json(
                                     exchange,
                                     200,
-                                    "{\"index\":" + index + ",\"found\":" + isFound + "}");
+                                    "{\"index\":"
+                                            + index
+                                            + (isOfKeys ? ",\"found\":" + isFound : "")
+                                            + "}");
             case Cluster.Outcome.Pending pending ->
                     shared.commands().respondPending(exchange, pending);
             case Cluster.Outcome.Unknown unknown ->

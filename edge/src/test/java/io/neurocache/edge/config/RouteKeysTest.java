@@ -107,8 +107,10 @@ final class RouteKeysTest {
                 routes.keysOf("https://WWW.a.example/p?utm_x=1&a"));
         assertEquals(List.of("//a.example/img/a"), routes.keysOf("http://a.example/img/a"));
         assertEquals(List.of("a.js"), routes.keysOf("a.js"));
-        assertEquals("https://a.example/x/", routes.prefixOf("//www.a.example/x/"));
-        assertEquals("//b.example/x/", routes.prefixOf("//b.example/x/"));
+        assertEquals(
+                List.of("//a.example/x/", "//www.a.example/x/"),
+                routes.prefixesOf("//www.a.example/x/"));
+        assertEquals(List.of("//b.example/x/"), routes.prefixesOf("//b.example/x/"));
     }
 
     @Test

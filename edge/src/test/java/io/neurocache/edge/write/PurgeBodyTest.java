@@ -22,7 +22,8 @@ class PurgeBodyTest {
     }
 
     private static Purge accepted(String body) {
-        return assertInstanceOf(PurgeBody.Result.Accepted.class, read(body)).purge();
+        var purge = assertInstanceOf(PurgeBody.Result.Accepted.class, read(body));
+        return new Purge(purge.target(), purge.names(), purge.isSoft());
     }
 
     private static String rejected(String body) {
@@ -74,8 +75,6 @@ class PurgeBodyTest {
                 "{\"all\":true,\"prefix\":\"a\"}|Use only one of",
                 "{\"keys\":[\"a\"],\"keys\":[\"b\"]}|Duplicate field \"keys\".",
                 "{\"all\":true,\"soft\":true,\"soft\":true}|Duplicate field \"soft\".",
-                "{\"keys\":[\"//\"]}|\"keys\" has no host after \"//\".",
-                "{\"prefix\":\"//\"}|\"prefix\" has no host after \"//\".",
                 "{\"keys\":[]}|\"keys\" is empty.",
                 "{\"keys\":\"a\"}|\"keys\" must be a list of strings.",
                 "{\"keys\":null}|\"keys\" must be a list of strings.",
@@ -88,8 +87,6 @@ class PurgeBodyTest {
                 "{\"all\":false}|\"all\" must be true or absent.",
                 "{\"all\":1}|\"all\" must be true or false.",
                 "{\"all\":true,\"soft\":\"yes\"}|\"soft\" must be true or false.",
-                "{\"keys\":[\"\u00fc\"]}|\"keys\" contains an invalid character: use visible ASCII",
-                "{\"keys\":[\"a b\"]}|\"keys\" contains an invalid character: use visible ASCII",
                 "{\"prefix\":\"a#b\"}|",
                 "{\"tags\":[\"a\\nb\"]}|\"tags\" contains an invalid character: use printable"
                         + " ASCII",

@@ -77,7 +77,8 @@ class PurgeHandlerIT {
             HttpResponse<String> answer = rig.send("POST", "/purge", json(target));
 
             assertEquals(200, answer.statusCode());
-            assertEquals("{\"index\":12,\"found\":true}\n", answer.body());
+            String found = target == Target.KEYS ? ",\"found\":true" : "";
+            assertEquals("{\"index\":12" + found + "}\n", answer.body());
             assertEquals(
                     "application/json", answer.headers().firstValue("Content-Type").orElse(""));
             assertEquals("v002", rig.get(PATH).body(), "fetched whole: nothing is validated");

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -95,6 +96,7 @@ final class AdminApi {
             case "/admin/purge" -> read(exchange, () -> purge(exchange));
             case "/admin/host" ->
                     read(exchange, () -> bytes(exchange, diagnosticsApi.host().bytes()));
+            case "/admin/names" -> read(exchange, () -> names(exchange));
             case "/admin/logs" -> read(exchange, () -> logs(exchange));
             case "/admin/threads" ->
                     read(
@@ -183,14 +185,36 @@ final class AdminApi {
         return number;
     }
 
+    /**
+     * Returns the stored keys or prefixes for the parameter "key" or "prefix". Returns none for an
+     * invalid one, and says so.
+     */
+    private List<String> storedNames(Exchange exchange) {
+        String prefix = parameter(exchange.request(), "prefix", "");
+        try {
+            return prefix.isEmpty()
+                    ? edge.names().storedKeys(parameter(exchange.request(), "key", ""))
+                    : edge.names().storedPrefixes(prefix);
+        } catch (IllegalArgumentException e) {
+            responses.text(exchange, 400, "Invalid name: " + e.getMessage() + ".", Fields.EMPTY);
+            return List.of();
+        }
+    }
+
+    private void names(Exchange exchange) {
+        List<String> names = storedNames(exchange);
+        if (!names.isEmpty()) {
+            bytes(exchange, new JsonFields().texts("names", names).bytes());
+        }
+    }
+
     private void object(Exchange exchange) {
-        String name = parameter(exchange.request(), "key", "");
-        if (name.isEmpty()) {
-            responses.text(exchange, 400, "The query parameter \"key\" is required.", Fields.EMPTY);
+        List<String> keys = storedNames(exchange);
+        if (keys.isEmpty()) {
             return;
         }
         catalogApi.object(
-                name,
+                keys,
                 edge.inspector(),
                 json ->
                         exchange.eventLoop()
@@ -236,10 +260,16 @@ final class AdminApi {
         if (Stream.of(!key.isEmpty(), !prefix.isEmpty(), isAll).filter(each -> each).count() != 1) {
             String message = "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.";
             responses.text(exchange, 400, message, Fields.EMPTY);
-        } else if (!key.isEmpty()) {
-            catalogApi.countKeys(origins.routes().keysOf(key), callback);
+            return;
+        }
+        List<String> names = isAll ? List.of("") : storedNames(exchange);
+        if (names.isEmpty()) {
+            return;
+        }
+        if (key.isEmpty()) {
+            catalogApi.countPrefixes(names, callback);
         } else {
-            catalogApi.countPrefix(origins.routes().prefixOf(prefix), callback);
+            catalogApi.countKeys(names, callback);
         }
     }
 

@@ -6,7 +6,6 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheInspector;
-import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayList;
@@ -91,14 +90,10 @@ final class CatalogApi {
         }
     }
 
-    /**
-     * Counts what a purge of keys would remove.
-     *
-     * @param purged pages without their scheme, as in a purge
-     */
-    void countKeys(List<String> purged, Consumer<byte[]> callback) {
+    /** Counts what a purge of keys would remove. */
+    void countKeys(List<String> keys, Consumer<byte[]> callback) {
         cluster.findCacheEntries(
-                keys(purged.stream().map(CacheKey::keysCoveredBy).flatMap(List::stream).toList()),
+                keys(keys),
                 found -> {
                     Count count = new Count();
                     found.forEach(count::add);
@@ -110,10 +105,9 @@ final class CatalogApi {
         return texts.stream().map(ByteString::utf8).toList();
     }
 
-    /** Counts what a purge of a prefix would remove. */
-    void countPrefix(String prefix, Consumer<byte[]> callback) {
-        new PrefixCount(keys(CacheKey.keysCoveredBy(CacheKey.withoutScheme(prefix))), callback)
-                .next();
+    /** Counts what a purge of prefixes, at least one, would remove. */
+    void countPrefixes(List<String> prefixes, Consumer<byte[]> callback) {
+        new PrefixCount(keys(prefixes), callback).next();
     }
 
     /** Adds up the copies that edges hold. */
@@ -187,16 +181,24 @@ final class CatalogApi {
     /**
      * Finds one object. Passes an empty array if it is not cached anywhere.
      *
-     * @param name its key, or the URL for a page of a site
+     * @param keys under which it may be stored, the most likely first
      */
-    void object(String name, CacheInspector cacheInspector, Consumer<byte[]> callback) {
-        String key = CacheKey.canonical(name);
+    void object(List<String> keys, CacheInspector cacheInspector, Consumer<byte[]> callback) {
         cluster.findCacheEntries(
-                List.of(ByteString.utf8(key)),
+                keys(keys),
                 found -> {
-                    CacheInspector.StoredObject here = cacheInspector.find(name);
-                    boolean isNowhere = found.isEmpty() && here == null;
-                    callback.accept(isNowhere ? new byte[0] : render(key, found, here));
+                    for (String key : keys) {
+                        List<CacheEntry> entries =
+                                found.stream()
+                                        .filter(entry -> entry.key().equals(ByteString.utf8(key)))
+                                        .toList();
+                        CacheInspector.StoredObject here = cacheInspector.find(key);
+                        if (here != null || !entries.isEmpty()) {
+                            callback.accept(render(key, entries, here));
+                            return;
+                        }
+                    }
+                    callback.accept(new byte[0]);
                 });
     }
 

@@ -58,7 +58,7 @@ final class ExplainApi {
         try {
             report = withoutPastOutage(edge.explain(url, exchange.request()));
         } catch (IllegalArgumentException e) {
-            responses.text(exchange, 400, "Invalid URL: " + e.getMessage() + ".", Fields.EMPTY);
+            responses.text(exchange, 400, "Invalid name: " + e.getMessage() + ".", Fields.EMPTY);
             return;
         }
         cluster.findCacheEntries(

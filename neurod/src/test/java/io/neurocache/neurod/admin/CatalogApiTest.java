@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
-import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.TextBody;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ class CatalogApiTest {
 
     private String object(String name, CacheInspector.@Nullable StoredObject here) {
         List<byte[]> results = new ArrayList<>();
-        catalogApi.object(name, new OneObject(name, here), results::add);
+        catalogApi.object(List.of(name), new OneObject(name, here), results::add);
         return new String(results.getFirst(), UTF_8);
     }
 
@@ -129,12 +129,14 @@ class CatalogApiTest {
     }
 
     private String countKey(String key) {
-        List<String> purged = Routes.NONE.keysOf(key);
+        List<String> purged = CacheKey.keysCoveredBy(CacheKey.withoutScheme(key));
         return count((api, callback) -> api.countKeys(purged, callback));
     }
 
     private String countPrefix(String prefix) {
-        return count((api, callback) -> api.countPrefix(prefix, callback));
+        return count((api, callback) ->
+                api.countPrefixes(
+                        CacheKey.keysCoveredBy(CacheKey.withoutScheme(prefix)), callback));
     }
 
     @Test

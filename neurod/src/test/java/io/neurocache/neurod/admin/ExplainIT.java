@@ -374,7 +374,7 @@ class ExplainIT {
                                 host + "/café")) {
                     assertEquals("max-age", code(explain(rig, origins, url)), url);
                 }
-                for (String word : List.of("word", "https://", "http://a b/", "")) {
+                for (String word : List.of("htp://a/", "https://", "http://a b/", "")) {
                     String message =
                             assertThrows(
                                             IllegalArgumentException.class,

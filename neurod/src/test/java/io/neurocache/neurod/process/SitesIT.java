@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -66,6 +67,51 @@ class SitesIT {
             String log = Files.readString(data.resolve("access.log"));
             assertTrue(log.contains("\"host\":\"shop.example\",\"uri\":\"/health\""), log);
             assertTrue(log.contains("\"status\":308"), log);
+        }
+    }
+
+    @Test
+    void purgeExplainAndStatUnderstandTheSameNames() throws Exception {
+        String page = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n";
+        Path data = folder.resolve("data");
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(page));
+                NeurodProcess node =
+                        NeurodProcess.start(
+                                data, "--origins", write("example.com", origin).toString())) {
+            node.await(() -> BOUND.matcher(node.log()).find(), "the sites are served");
+            int port =
+                    URI.create(
+                                    BOUND.matcher(node.log())
+                                            .results()
+                                            .findFirst()
+                                            .orElseThrow()
+                                            .group(1))
+                            .getPort();
+            SSLContext trusting = trusting(data.resolve("tls/ca.pem"));
+            for (String start :
+                    List.of("/img/", "img/", "example.com/img/", "https://example.com/img/")) {
+                https(trusting, port, "example.com", "/img/a.jpg");
+                assertEquals(
+                        200, node.get("/admin/object?key=" + start + "a.jpg").statusCode(), start);
+                String explanation =
+                        new String(
+                                node.get("/admin/explain?url=" + start + "a.jpg").body(),
+                                ISO_8859_1);
+                assertTrue(explanation.contains("\"stored\":{"), explanation);
+
+                String reply =
+                        new String(
+                                node.post("/purge", "{\"prefix\":\"" + start + "*\"}").body(),
+                                ISO_8859_1);
+                assertTrue(reply.strip().matches("\\{\"index\":\\d+}"), reply);
+                String response = https(trusting, port, "example.com", "/img/a.jpg");
+                assertTrue(response.contains("fwd=uri-miss"), response);
+            }
+
+            assertEquals(
+                    400, node.post("/purge", "{\"prefix\":\"www.example.com/\"}").statusCode());
+            assertEquals(400, node.get("/admin/explain?url=www.example.com/").statusCode());
+            assertEquals(400, node.get("/admin/names?prefix=www.example.com/").statusCode());
         }
     }
 

@@ -1,0 +1,220 @@
+package io.neurocache.edge.config;
+
+import io.neurocache.edge.http.Authority;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.rules.CacheKey;
+import java.net.IDN;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Turns what an operator calls an object into {@linkplain CacheKey cache keys}, for purges,
+ * explanations and listings alike. It completes what is clear, and rejects what nothing can match.
+ *
+ * <table>
+ *   <caption>Spellings</caption>
+ *   <tr><td>{@code https://example.com/a}, {@code //example.com/a}<td>that page
+ *   <tr><td>{@code example.com/a}<td>that page, at each port of the sites, and the object with that key
+ *   <tr><td>{@code /a}<td>that page of the only site, under each of its hosts
+ *   <tr><td>{@code a}, {@code /cache/a}<td>the object under {@code /cache/}, and that page of the only site
+ * </table>
+ *
+ * <p>Immutable; safe from any thread.
+ *
+ * @param ports at which visitors reach the sites
+ */
+public record NameParser(Routes routes, List<Integer> ports) {
+    private static final String OBJECTS = "/cache/";
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    /** What looks like a host, and not like a directory such as {@code v1.2}. */
+    private static final Pattern HOST =
+            Pattern.compile(
+                    "(?i)(localhost|[a-z0-9*.-]*\\.(xn--[a-z0-9-]+|[a-z]{2,})|(\\d+\\.){3}\\d+"
+                            + "|\\[[0-9a-f:.]+])(:\\d+)?");
+
+    /**
+     * Returns all that a name can mean, the most likely first. Pages have a scheme, by default
+     * https.
+     *
+     * @throws IllegalArgumentException if it can match nothing; the message says what to enter
+     */
+    public List<String> parse(String name) {
+        String text = name.strip();
+        int fragment = text.indexOf('#');
+        text = fragment < 0 ? text : text.substring(0, fragment);
+        if (text.isEmpty() || text.equals(OBJECTS)) {
+            throw notAName();
+        }
+        String path = text.split("\\?", 2)[0];
+        if (path.endsWith("*") || path.contains("/*")) {
+            throw new IllegalArgumentException(
+                    "patterns are not supported: use a prefix, such as https://example.com/img/");
+        }
+        if (CacheKey.isPage(text)) {
+            return List.of(ofUrl(text));
+        }
+        return text.startsWith("/") ? ofPath(encoded(text)) : ofHostOrKey(text);
+    }
+
+    /** Like {@link #parse}, for the start of names. It may end with {@code *} or {@code .*}. */
+    public List<String> parsePrefix(String prefix) {
+        return parse(prefix.strip().replaceFirst("(\\.\\*|\\*\\*?)$", ""));
+    }
+
+    /** Returns the keys under which the object of a name may be stored, the most likely first. */
+    public List<String> storedKeys(String name) {
+        return stored(parse(name), routes::keysOf);
+    }
+
+    /** Like {@link #storedKeys}, for the start of names. */
+    public List<String> storedPrefixes(String prefix) {
+        return stored(parsePrefix(prefix), routes::prefixesOf);
+    }
+
+    private static List<String> stored(
+            List<String> names, Function<String, List<String>> spellings) {
+        Stream<String> others =
+                names.stream()
+                        .flatMap(name -> spellings.apply(name).stream())
+                        .flatMap(name -> CacheKey.keysCoveredBy(name).stream());
+        return Stream.concat(names.stream(), others).distinct().toList();
+    }
+
+    private String ofUrl(String url) {
+        String authority = authority(CacheKey.authority(url));
+        String target = target(CacheKey.target(url));
+        if (!Authority.isValid(authority) || authority.contains("*")) {
+            throw notAName();
+        }
+        if (routes.sites().find(authority) == null && isObject(target)) {
+            return target.substring(OBJECTS.length());
+        }
+        if (!routes.serves(authority)) {
+            throw noSite(authority);
+        }
+        String scheme = url.startsWith("/") ? "https" : Tokens.lower(CacheKey.scheme(url));
+        return CacheKey.ofPage(scheme, authority, target);
+    }
+
+    private List<String> ofPath(String path) {
+        List<String> names = new ArrayList<>();
+        if (isObject(path)) {
+            names.add(path.substring(OBJECTS.length()));
+        }
+        names.addAll(ofOnlySite(path));
+        if (names.isEmpty()) {
+            String example =
+                    routes.sites().hosts().stream()
+                            .findFirst()
+                            .orElse("example.com")
+                            .replace("*", "www");
+            throw new IllegalArgumentException(
+                    "a path can belong to several hosts here: enter the whole URL, such as https://"
+                            + example
+                            + "/");
+        }
+        return names;
+    }
+
+    /** Returns the pages with a path; none unless there is one site whose hosts are all known. */
+    private List<String> ofOnlySite(String path) {
+        Set<String> hosts = routes.sites().hosts();
+        boolean isClear =
+                routes.sites().values().size() == 1
+                        && hosts.stream().noneMatch(host -> host.startsWith("*"));
+        return isClear
+                ? hosts.stream().flatMap(host -> atEachPort(host, path).stream()).toList()
+                : List.of();
+    }
+
+    private List<String> ofHostOrKey(String text) {
+        String url = "//" + text;
+        String authority = authority(CacheKey.authority(url));
+        String target = CacheKey.target(url);
+        boolean isValid = Authority.isValid(authority);
+        if (isValid && authority.contains("*") && HOST.matcher(authority).matches()) {
+            throw notAName();
+        }
+
+        if (CacheKey.authority(url).endsWith(":") && target.startsWith("/")) {
+            // A misspelled scheme.
+            throw notAName();
+        }
+        boolean mayBePage = isValid && target.startsWith("/") && HOST.matcher(authority).matches();
+        boolean isNamed =
+                isValid && (routes.sites().find(authority) != null || routes.names(authority));
+        if (isNamed || (mayBePage && routes.serves(authority))) {
+            return Stream.concat(
+                            atEachPort(authority, target(target)).stream(),
+                            Stream.of(encoded(text)))
+                    .toList();
+        }
+        if (mayBePage && !routes.sites().hosts().isEmpty()) {
+            throw noSite(authority);
+        }
+        return Stream.concat(Stream.of(encoded(text)), ofOnlySite(target(text)).stream()).toList();
+    }
+
+    /** The port is part of a key, but people leave it out. */
+    private List<String> atEachPort(String authority, String target) {
+        Stream<String> withPorts =
+                authority.equals(HostMap.normalized(authority))
+                        ? ports.stream().map(port -> Authority.canonical(authority + ":" + port))
+                        : Stream.empty();
+        return Stream.concat(Stream.of(authority), withPorts)
+                .distinct()
+                .map(each -> CacheKey.ofPage("https", each, target))
+                .toList();
+    }
+
+    /** No object has the URL of a page as its key. */
+    private static boolean isObject(String path) {
+        return path.startsWith(OBJECTS)
+                && path.length() > OBJECTS.length()
+                && !CacheKey.isPage(path.substring(OBJECTS.length()));
+    }
+
+    private static String authority(String text) {
+        try {
+            return Authority.canonical(IDN.toASCII(text));
+        } catch (IllegalArgumentException notAHost) {
+            // It may still be the start of a key.
+            return "";
+        }
+    }
+
+    private static String target(String text) {
+        return encoded(text.startsWith("/") ? text : "/" + text);
+    }
+
+    /** Encodes what browsers show decoded. */
+    private static String encoded(String text) {
+        StringBuilder encoded = new StringBuilder();
+        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
+            if (b > ' ' && b < 0x7f) {
+                encoded.append((char) b);
+            } else {
+                HEX.toHexDigits(encoded.append('%'), b);
+            }
+        }
+        return encoded.toString();
+    }
+
+    private static IllegalArgumentException notAName() {
+        return new IllegalArgumentException(
+                "enter a URL such as https://example.com/page, a path such as /page, or"
+                        + " /cache/KEY");
+    }
+
+    private static IllegalArgumentException noSite(String authority) {
+        return new IllegalArgumentException(
+                "no site has the host " + authority + "; for another object, enter /cache/KEY");
+    }
+}
