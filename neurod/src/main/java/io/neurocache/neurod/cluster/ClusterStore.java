@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
  * at most {@value #TIMEOUT_SECONDS} seconds. Safe from any thread except Raft's event loop.
  */
 public final class ClusterStore {
-    /** Longer than the cluster's own timeout for requests. */
+    /** Longer than the cluster's own timeout for requests, unless elections take over 6 s. */
     private static final long TIMEOUT_SECONDS = 30;
 
     private final ClusterAccess cluster;

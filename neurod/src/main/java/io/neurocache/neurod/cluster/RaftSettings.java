@@ -32,7 +32,10 @@ public final class RaftSettings {
                         directory);
         try {
             return ClusterServerConfig.of(
-                    config.withSecurity(settings.raftSecurity().read()), version);
+                            config.withSecurity(settings.raftSecurity().read())
+                                    .withElectionTimeout(settings.timing().electionTimeout()),
+                            version)
+                    .withLease(settings.timing().lease());
         } catch (IOException e) {
             throw new StartException(
                     "cannot secure the Raft port: " + e.getMessage(),

@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param list the nodes, at least one, with unique ids and addresses
  * @param limits the configured limits, each in its own unit
+ * @param timing the timeouts of the cluster
  */
-public record Nodes(List<Member> list, Map<Limit, Long> limits) {
+public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
+    /** No file, or one that cannot be read. */
+    static final Nodes NONE = new Nodes(List.of(), Map.of(), Timing.DEFAULT);
 
     /**
      * A node.

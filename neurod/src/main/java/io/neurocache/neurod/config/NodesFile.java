@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  * <p>Confined to the thread that reads the configuration.
  */
 public final class NodesFile {
-    private static final List<String> FILE_KEYS = List.of("nodes", "limits");
+    private static final List<String> FILE_KEYS = List.of("nodes", "limits", "timing");
     private static final List<String> NODE_KEYS = List.of("id", "raft", "edge", "role");
     private static final int MAX_NODES = Configuration.MAX_MEMBERS;
 
@@ -58,7 +58,7 @@ public final class NodesFile {
                 configErrors.add(
                         reader.name, "file is empty; expected \"nodes:\" and a list of nodes");
             }
-            return new Nodes(List.of(), Map.of());
+            return Nodes.NONE;
         }
         return reader.nodes(root);
     }
@@ -67,15 +67,16 @@ public final class NodesFile {
         Map<Limit, Long> limits = new EnumMap<>(Limit.class);
         if (isShortForm(root)) {
             readShortForm(root);
-            return new Nodes(members, limits);
+            return new Nodes(members, limits, Timing.DEFAULT);
         }
         YamlMapping mapping = YamlMapping.of(name, configErrors, root, "the file", FILE_KEYS);
-        if (mapping != null) {
-            mapping.require("nodes");
-            readNodes(mapping);
-            readLimits(mapping, limits);
+        if (mapping == null) {
+            return Nodes.NONE;
         }
-        return new Nodes(members, limits);
+        mapping.require("nodes");
+        readNodes(mapping);
+        readLimits(mapping, limits);
+        return new Nodes(members, limits, Timing.read(mapping));
     }
 
     private static boolean isShortForm(Node root) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param raftListen listen address of the Raft port
  * @param raftSecurity secret and TLS files of the Raft port; required unless it listens on loopback
  * @param nodes all nodes including this one; empty for a standalone node
+ * @param timing the timeouts of the cluster
  * @param listen listen address of the edge
  * @param certificates source of the edge's certificate
  * @param limits limits of the edge
@@ -51,6 +52,7 @@ public record Settings(
         HostPort raftListen,
         SecurityFiles raftSecurity,
         List<Nodes.Member> nodes,
+        Timing timing,
         HostPort listen,
         CertificateSource certificates,
         Limits limits,

@@ -13,7 +13,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,10 +46,7 @@ final class SettingsReader {
 
     Settings read() throws ConfigException {
         Path nodesFile = value(Option.CONFIG, SettingsReader::path);
-        Nodes nodes =
-                nodesFile == null
-                        ? new Nodes(List.of(), Map.of())
-                        : NodesFile.read(nodesFile, configErrors);
+        Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, configErrors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
@@ -94,6 +90,7 @@ final class SettingsReader {
                 raftListen,
                 raftSecurity,
                 nodes.list(),
+                nodes.timing(),
                 listen,
                 certificates,
                 limits,

@@ -66,12 +66,7 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         this.eviction = eviction;
         this.projection = new ClusterProjection(self, version);
         this.eventBus = EventBus.open(directory, JournalLimits.DEFAULT, self, projection, clock);
-        int electionTicks = config.server().raft().electionTimeoutTicks();
-        this.raft =
-                new RaftEvents(
-                        self,
-                        config.server().tick().multipliedBy(electionTicks),
-                        eventBus::publish);
+        this.raft = new RaftEvents(self, cluster::electionTimeout, eventBus::publish);
         this.objects = new ObjectEvents(eviction.label(), eventBus::publish);
         this.peerEventSync =
                 new PeerEventSync(

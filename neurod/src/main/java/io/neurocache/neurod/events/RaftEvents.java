@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Publishes events about the Raft server: rare ones immediately, frequent ones as summaries.
@@ -27,7 +28,7 @@ final class RaftEvents {
     private final BiConsumer<String, String> publisher;
     private final Map<Integer, AppendCounts> appends = new HashMap<>();
     private SortedMap<Integer, Reply.Member> members = new TreeMap<>();
-    private final long electionMillis;
+    private final Supplier<Duration> electionTimeout;
     private long electionTerm;
     private boolean isPreElection;
     private String lastLeader = "";
@@ -44,12 +45,12 @@ final class RaftEvents {
     /**
      * Creates the publisher.
      *
-     * @param shortestElection the minimum election timeout, reported with every new leader
+     * @param electionTimeout returns the election timeout, reported with every new leader
      * @param publisher publishes an event, given its type and fields; safe from any thread
      */
-    RaftEvents(int self, Duration shortestElection, BiConsumer<String, String> publisher) {
+    RaftEvents(int self, Supplier<Duration> electionTimeout, BiConsumer<String, String> publisher) {
         this.self = self;
-        this.electionMillis = shortestElection.toMillis();
+        this.electionTimeout = electionTimeout;
         this.publisher = publisher;
     }
 
@@ -129,7 +130,7 @@ final class RaftEvents {
         // before.
         electionTerm = leader == HardState.NONE ? electionTerm : 0;
         JsonFields fields = new JsonFields().number("id", leader).number("term", term);
-        String event = fields.number("election_ms", electionMillis).toString();
+        String event = fields.number("election_ms", electionTimeout.get().toMillis()).toString();
         if (!event.equals(lastLeader)) {
             lastLeader = event;
             publisher.accept("leader", event);

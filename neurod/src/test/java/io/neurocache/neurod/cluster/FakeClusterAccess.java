@@ -8,6 +8,7 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,11 @@ public class FakeClusterAccess implements ClusterAccess {
 
     @Override
     public void sendSideChannel(int to, ByteString body) {}
+
+    @Override
+    public Duration electionTimeout() {
+        return Duration.ofMillis(500);
+    }
 
     @Override
     public NodeStatus status() {

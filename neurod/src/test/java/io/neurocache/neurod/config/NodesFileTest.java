@@ -9,6 +9,7 @@ import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limit;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,18 @@ final class NodesFileTest {
                         Limit.IDLE_TIMEOUT, 300_000L,
                         Limit.MAX_CONNECTIONS, 20_000L),
                 nodes.limits());
+    }
+
+    @Test
+    void readsTiming() throws Exception {
+        String nodes = "nodes: { 1: \"127.0.0.1:7000\" }\n";
+        assertEquals(Timing.DEFAULT, read(nodes).timing());
+        assertEquals(
+                new Timing(Duration.ofSeconds(2), Duration.ofSeconds(30)),
+                read(nodes + "timing: { election-timeout: 2s, lease: 30s }").timing());
+        List<String> errors = errors(nodes + "timing: { election-timeout: 50ms, lease: 1h }");
+        assertEquals(2, errors.size(), errors::toString);
+        assertTrue(errors.getFirst().endsWith("must be between 200ms and 1m"), errors::toString);
     }
 
     @Test

@@ -20,7 +20,7 @@ class RaftEventsTest {
     private static final long MILLI_NANOS = 1_000_000;
 
     private final EventRecorder recorder = new EventRecorder();
-    private final RaftEvents events = new RaftEvents(1, Duration.ofMillis(500), recorder);
+    private final RaftEvents events = new RaftEvents(1, () -> Duration.ofMillis(500), recorder);
 
     private static NodeStatus status(String role, long commit, NodeStatus.Peer... peers) {
         return new NodeStatus(

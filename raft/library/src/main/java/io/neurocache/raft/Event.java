@@ -13,6 +13,15 @@ public sealed interface Event {
     record Ticked() implements Event {}
 
     /**
+     * The shell has chosen another election timeout than {@link RaftConfig#electionTimeoutTicks}.
+     * All timeouts follow, also those that are running; heartbeats do not. Only progress depends on
+     * it, so servers need not agree.
+     *
+     * @param electionTimeoutTicks at least 1
+     */
+    record TimeoutChanged(int electionTimeoutTicks) implements Event {}
+
+    /**
      * Another server is connected; repeated every second. At the start, a server reports itself.
      *
      * @param server the other server, or this one
@@ -47,6 +56,9 @@ public sealed interface Event {
      * @param readId the shell's id for the read, higher than that of every earlier one
      */
     record ReadRequested(long readId) implements Event {}
+
+    /** Like {@link ReadRequested}, but the read starts no heartbeat round. It waits for one. */
+    record LazyReadRequested(long readId) implements Event {}
 
     /**
      * An operator requests these members. The result is {@link Effect.Accepted} or {@link

@@ -99,15 +99,12 @@ public final class Leader implements Role {
         serverState.add(new Effect.Refused(id, reason, serverState.id));
     }
 
-    /**
-     * Queues a read until this term has committed an entry and a majority has replied to a
-     * heartbeat round.
-     */
-    void read(long readId) {
+    /** Queues a read until this term has committed an entry and a round is answered. */
+    void read(long readId, ReadQueue.Round round) {
         if (reads.isFull()) {
             reject(readId, Rejection.OVERLOADED);
         } else {
-            reads.add(readId);
+            reads.add(readId, round);
         }
     }
 
@@ -195,7 +192,7 @@ public final class Leader implements Role {
 
     /** Advances the leader's timers by one tick. */
     void tick() {
-        if (serverState.now() >= nextHeartbeatAt) {
+        if (serverState.ticks() >= nextHeartbeatAt) {
             heartbeat();
         }
         if (serverState.now() >= nextPeriodAt) {
@@ -210,15 +207,15 @@ public final class Leader implements Role {
     }
 
     private void heartbeat() {
-        heartbeatRounds.begin(serverState.now());
-        nextHeartbeatAt = serverState.now() + serverState.config.heartbeatTicks();
+        long round = heartbeatRounds.begin(serverState.now());
+        if (log.commitIndex() >= termStartIndex && reads.awaitsRound()) {
+            reads.assignRound(round);
+        }
+        nextHeartbeatAt = serverState.ticks() + serverState.config.heartbeatTicks();
         timeoutNowDue = isTransferring();
     }
 
-    /**
-     * Returns whether no majority has replied to a heartbeat round for an election timeout
-     * (CheckQuorum).
-     */
+    /** Returns whether no round was answered for an election timeout (CheckQuorum). */
     boolean hasLostQuorum() {
         return serverState.now() - heartbeatRounds.answeredBeganAt()
                 > serverState.config.electionTimeoutTicks();

@@ -26,6 +26,9 @@ final class Progress {
     /** Empty unless the state is REPLICATE. */
     final Inflights inflights;
 
+    /** The tick from which a learner gets another heartbeat. */
+    long nextHeartbeatAt;
+
     private PeerStatus.State state = PeerStatus.State.PROBE;
     private long matchIndex;
     private long nextIndex;
@@ -108,9 +111,13 @@ final class Progress {
         };
     }
 
-    /** Returns whether the member has not yet been told that entries it has are committed. */
+    /**
+     * Returns whether the member has not yet been told that entries are committed which it has, or
+     * which are on their way. A distant member would learn that a round trip later otherwise.
+     */
     boolean lacksCommit(long commitIndex) {
-        return Math.min(commitIndex, matchIndex) > sentCommit;
+        long sent = state == PeerStatus.State.REPLICATE ? nextIndex - 1 : matchIndex;
+        return Math.min(commitIndex, sent) > sentCommit;
     }
 
     /** Records a reply of any kind. */

@@ -7,7 +7,8 @@ package io.neurocache.raft;
  *
  * @param electionTimeoutTicks the shortest time without a leader before a server campaigns. Each
  *     timeout is drawn from this to twice as many ticks. At least 3 heartbeats: if it is too short,
- *     a pause causes an election; if it is too long, a dead leader is noticed late
+ *     a pause causes an election; if it is too long, a dead leader is noticed late. {@link
+ *     Event.TimeoutChanged} replaces it. It is also the interval between heartbeats to learners
  * @param heartbeatTicks the interval between heartbeats, from 1
  * @param maxAppendBytes the maximum size of the entries in one message, by {@link Entry#sizeBytes}.
  *     A larger entry is sent alone
@@ -47,6 +48,18 @@ public record RaftConfig(
         argument(maxWaitingReads >= 1, "maxWaitingReads must be at least 1");
         argument(snapshotChunkBytes >= 1, "snapshotChunkBytes must be at least 1");
         argument(keptEntries >= 0, "keptEntries must be at least 0");
+    }
+
+    /** Returns the interval between heartbeats to a learner, which never campaigns without them. */
+    int learnerHeartbeatTicks() {
+        return electionTimeoutTicks;
+    }
+
+    /**
+     * Returns how much longer than a voter a learner waits for its leader, and the leader for it.
+     */
+    int learnerGraceTicks() {
+        return 3 * learnerHeartbeatTicks();
     }
 
     private static void argument(boolean holds, String message) {

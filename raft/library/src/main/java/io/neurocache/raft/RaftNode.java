@@ -81,6 +81,7 @@ public final class RaftNode {
     public List<Effect> step(Event event) {
         switch (event) {
             case Event.Ticked() -> tick();
+            case Event.TimeoutChanged(int ticks) -> serverState.setElectionTimeout(ticks);
             case Event.Connected connected -> {
                 boolean isReplaced = serverState.recordDirectory(connected);
                 if (isReplaced && role() instanceof Leader leader) {
@@ -97,13 +98,8 @@ public final class RaftNode {
                     reject(proposal.proposalId());
                 }
             }
-            case Event.ReadRequested(long readId) -> {
-                if (role() instanceof Leader leader) {
-                    leader.read(readId);
-                } else {
-                    reject(readId);
-                }
-            }
+            case Event.ReadRequested(long readId) -> read(readId, ReadQueue.Round.OWN);
+            case Event.LazyReadRequested(long readId) -> read(readId, ReadQueue.Round.NEXT);
             case Event.MembersRequested request -> {
                 if (role() instanceof Leader leader) {
                     leader.changeMembers(request);
@@ -140,6 +136,14 @@ public final class RaftNode {
             case Event.SnapshotRestored(SnapshotMeta snapshot) -> restored(snapshot);
         }
         return finish();
+    }
+
+    private void read(long readId, ReadQueue.Round round) {
+        if (role() instanceof Leader leader) {
+            leader.read(readId, round);
+        } else {
+            reject(readId);
+        }
     }
 
     private void reject(long id) {

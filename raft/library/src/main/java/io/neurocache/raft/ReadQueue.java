@@ -15,12 +15,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Limited by {@link RaftConfig#maxWaitingReads}. Confined to the thread that drives the core.
  */
 final class ReadQueue {
+    /** The heartbeat round that confirms a read. */
+    enum Round {
+        /** One that starts as soon as possible. */
+        OWN,
+        /** The next one that starts anyway. */
+        NEXT
+    }
+
     /** Reads that share a round and an index. */
     private static final class Batch {
         long[] ids = new long[8];
         int count;
         long readIndex;
         long round;
+        boolean needsOwnRound;
 
         void add(long id) {
             if (count == ids.length) {
@@ -44,14 +53,21 @@ final class ReadQueue {
         return waiting >= serverState.config.maxWaitingReads();
     }
 
-    void add(long readId) {
+    void add(long readId, Round round) {
         next.add(readId);
+        // The round of an only voter costs no message.
+        next.needsOwnRound |= round == Round.OWN || serverState.quorum().isOnly(serverState.id);
         waiting++;
+    }
+
+    /** Returns whether reads would use a new round. */
+    boolean awaitsRound() {
+        return inRound == null && next.count > 0;
     }
 
     /** Returns whether a new round is needed. */
     boolean needsRound() {
-        return inRound == null && next.count > 0;
+        return awaitsRound() && next.needsOwnRound;
     }
 
     /** Assigns the batched reads to a round, at the current commit index. */

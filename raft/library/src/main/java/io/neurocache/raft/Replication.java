@@ -81,9 +81,14 @@ final class Replication {
 
     /** Returns whether a member has replied to this leader within an election timeout. */
     boolean isResponsive(Progress member) {
+        int grace = isVoter(member) ? 0 : serverState.config.learnerGraceTicks();
         return member.hasReplied()
                 && serverState.now() - member.lastReplyAt()
-                        <= serverState.config.electionTimeoutTicks();
+                        <= serverState.config.electionTimeoutTicks() + grace;
+    }
+
+    private boolean isVoter(Progress member) {
+        return serverState.configuration().isVoter(member.id);
     }
 
     /** Returns whether this server and the members that reply are a majority of these voters. */
@@ -157,9 +162,15 @@ final class Replication {
             sendEntries(member, round);
             budget--;
         }
-        if (member.sentRound() < round || member.lacksCommit(log.commitIndex())) {
+        if (isHeartbeatDue(member, round) || member.lacksCommit(log.commitIndex())) {
             sendHeartbeat(member, round);
         }
+    }
+
+    /** Voters take part in every round. No round waits for a learner, and there may be many. */
+    private boolean isHeartbeatDue(Progress member, long round) {
+        return member.sentRound() < round
+                && (isVoter(member) || serverState.ticks() >= member.nextHeartbeatAt);
     }
 
     /**
@@ -221,6 +232,14 @@ final class Replication {
                         log.commitIndex(),
                         round));
         member.sentHeartbeat(round, log.commitIndex(), prev + entries.size());
+        // Until its log is known to match, as after it was added, it must not wait long for a
+        // probe.
+        boolean isProbed = member.state() == PeerStatus.State.PROBE;
+        member.nextHeartbeatAt =
+                serverState.ticks()
+                        + (isProbed
+                                ? serverState.config.heartbeatTicks()
+                                : serverState.config.learnerHeartbeatTicks());
     }
 
     /** Retries snapshot transfers without a reply. */

@@ -46,7 +46,7 @@ final class RoleTransitions {
     void tick() {
         switch (role) {
             case Follower follower -> {
-                if (serverState.now() >= follower.deadline() || isAlone()) {
+                if (isOverdue(follower) || isAlone()) {
                     campaign(follower);
                 }
             }
@@ -67,6 +67,14 @@ final class RoleTransitions {
                 }
             }
         }
+    }
+
+    private boolean isOverdue(Follower follower) {
+        long late = serverState.now() - follower.deadline();
+        return late >= 0
+                && (log.mayVote(serverState.id)
+                        || isVoteNeeded
+                        || late >= serverState.config.learnerGraceTicks());
     }
 
     /**

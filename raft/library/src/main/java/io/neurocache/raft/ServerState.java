@@ -40,7 +40,13 @@ final class ServerState {
     private long persistedTicket;
     private Configuration configuration;
     private Quorum quorum;
+    private long ticks;
     private long now;
+
+    /** The actual election timeout, and how much of the next step of {@link #now} has passed. */
+    private int timeoutTicks;
+
+    private long fraction;
     private long leaderContactAt;
 
     ServerState(
@@ -62,16 +68,35 @@ final class ServerState {
                 "the log has a later term than the hard state");
         this.configuration = log.configuration();
         this.quorum = new Quorum(configuration);
+        this.timeoutTicks = config.electionTimeoutTicks();
         this.leaderContactAt = -config.electionTimeoutTicks();
     }
 
-    /** Returns the number of ticks since the start. */
+    /** Returns the number of ticks since the start, which time the heartbeats. */
+    long ticks() {
+        return ticks;
+    }
+
+    /**
+     * Returns the time by which all timeouts are measured. It advances by {@link
+     * RaftConfig#electionTimeoutTicks} in each actual election timeout.
+     */
     long now() {
         return now;
     }
 
     void tick() {
-        now++;
+        ticks++;
+        fraction += config.electionTimeoutTicks();
+        now += fraction / timeoutTicks;
+        fraction %= timeoutTicks;
+    }
+
+    /** See {@link Event.TimeoutChanged}. */
+    void setElectionTimeout(int newTicks) {
+        Check.argument(newTicks >= 1, "an election timeout must be at least 1 tick", newTicks);
+        fraction = fraction * newTicks / timeoutTicks;
+        timeoutTicks = newTicks;
     }
 
     /** Returns a random election deadline, so that servers rarely campaign at the same time. */

@@ -96,8 +96,10 @@ class LostDiskTest {
         connect(4, 14);
         cluster.tick(LONG);
         cluster.add(4, Configuration.EMPTY);
+        cluster.isolate(4);
         connect(4, 44);
         assertEquals(0, leader.node.peers().getLast().matchIndex());
+        cluster.heal();
         cluster.tick(LONG);
         cluster.run(leader.id, members(Set.of(1, 2, 3, 4), Set.of()));
         assertEquals(44L, cluster.get(4).node.configuration().directoryIds().get(4));

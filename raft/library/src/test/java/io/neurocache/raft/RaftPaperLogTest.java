@@ -131,8 +131,7 @@ class RaftPaperLogTest {
     void followersLearnTheCommitIndex() {
         Driver leader = leader();
         leader.propose(1, "x");
-        leader.acknowledge(3, 2);
-        List<Effect> effects = leader.acknowledge(2, 2);
+        List<Effect> effects = leader.acknowledge(3, 2);
         Message.AppendEntries announced = sent(Message.AppendEntries.class, effects).get(0);
         assertEquals(2, announced.to());
         assertEquals(2, announced.leaderCommit());

@@ -41,6 +41,27 @@ class RaftReadsTest {
     }
 
     @Test
+    void lazyReadWaitsForTheNextHeartbeat() {
+        Driver leader = leader(Driver.CONFIG);
+        List<Effect> earlier = leader.tick(Driver.CONFIG.heartbeatTicks());
+        assertEquals(List.of(), leader.step(new Event.LazyReadRequested(5)));
+        assertEquals(List.of(), only(Effect.ReadReady.class, answerRound(leader, earlier)));
+        List<Effect> answered = answerRound(leader, leader.tick(Driver.CONFIG.heartbeatTicks()));
+        assertEquals(List.of(new Effect.ReadReady(5, 1)), only(Effect.ReadReady.class, answered));
+    }
+
+    @Test
+    void lazyReadOfANewLeaderWaitsForItsFirstCommit() {
+        Driver leader = Driver.of(1, 1, 2, 3).elected();
+        leader.step(new Event.LazyReadRequested(5));
+        long round = sent(Message.AppendEntries.class, leader.tick(2)).getFirst().round();
+        List<Effect> answered =
+                leader.receive(
+                        new Message.AppendEntriesReply(2, 1, leader.node.currentTerm(), 0, round));
+        assertEquals(List.of(), only(Effect.ReadReady.class, answered));
+    }
+
+    @Test
     void earlierRoundDoesNotConfirmARead() {
         Driver leader = leader(Driver.CONFIG);
         List<Effect> heartbeat = leader.tick(Driver.CONFIG.heartbeatTicks());

@@ -6,6 +6,7 @@ import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +67,9 @@ public interface ClusterAccess {
 
     /** Returns this server's status as of its last tick. It must be running. */
     NodeStatus status();
+
+    /** Returns this server's current election timeout. It must be running. */
+    Duration electionTimeout();
 
     /**
      * Returns the members that this server has rejected or was rejected by, with the reason, such

@@ -17,6 +17,7 @@ import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -183,6 +184,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     @Override
     public Map<Integer, String> rejections() {
         return handler().status().rejections();
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return Duration.ofNanos(handler().driver().electionTimeoutNanos());
     }
 
     /** Returns statistics of client requests. */

@@ -9,7 +9,8 @@ import java.time.Duration;
  *
  * @param server the configuration of the Raft server
  * @param version the program version, shown in the status
- * @param requestTimeout the time after which a waiting client gets Timeout
+ * @param requestTimeout the time after which a waiting client gets Timeout. It grows with the
+ *     election timeout
  * @param lease how long an edge may serve without revalidation after requesting a lease, measured
  *     by its own clock
  * @param maxRequests the maximum number of requests in flight for all clients together; more are
@@ -39,6 +40,11 @@ public record ClusterServerConfig(
     public static ClusterServerConfig of(RaftServerConfig server, String version) {
         return new ClusterServerConfig(
                 server, version, DEFAULT_REQUEST_TIMEOUT, LEASE, DEFAULT_MAX_REQUESTS);
+    }
+
+    /** Returns a copy with another lease. */
+    public ClusterServerConfig withLease(Duration other) {
+        return new ClusterServerConfig(server, version, requestTimeout, other, maxRequests);
     }
 
     /** Returns this server's id. */

@@ -14,6 +14,7 @@ final class PendingRequest implements Confirmation {
             new Reply.Failed(ErrorCode.OVERLOADED, "too many replies are waiting to be sent");
 
     private final Request request;
+    private final long receivedNanos;
     private final long deadlineNanos;
     private final ReplySink sink;
     private final ReplySource source;
@@ -45,8 +46,14 @@ final class PendingRequest implements Confirmation {
      * @param deadlineNanos when the request times out
      * @param sink receives the reply
      */
-    PendingRequest(Request request, long deadlineNanos, ReplySink sink, ReplySource source) {
+    PendingRequest(
+            Request request,
+            long receivedNanos,
+            long deadlineNanos,
+            ReplySink sink,
+            ReplySource source) {
         this.request = request;
+        this.receivedNanos = receivedNanos;
         this.deadlineNanos = deadlineNanos;
         this.sink = sink;
         this.source = source;
@@ -54,6 +61,10 @@ final class PendingRequest implements Confirmation {
 
     Request request() {
         return request;
+    }
+
+    long receivedNanos() {
+        return receivedNanos;
     }
 
     /** Returns what is charged to its client until the reply. */

@@ -119,7 +119,9 @@ final class RequestHandler implements ReplicatedState.Listener {
     }
 
     PendingRequest pending(Request request, PendingRequest.ReplySink replies) {
-        return new PendingRequest(request, driver.nanoTime() + timeoutNanos, replies, confirmed);
+        long now = driver.nanoTime();
+        return new PendingRequest(
+                request, now, now + driver.requestTimeoutNanos(timeoutNanos), replies, confirmed);
     }
 
     /** Ends a request that was admitted. Redirects to the leader do not count in the metrics. */
@@ -127,10 +129,10 @@ final class RequestHandler implements ReplicatedState.Listener {
         inFlight--;
         Check.invariant(inFlight >= 0, "more replies than requests", inFlight);
         if (!(reply instanceof Reply.NotLeader)) {
-            long receivedNanos = pendingRequest.deadlineNanos() - timeoutNanos;
+
             metrics.record(
                     RequestMetrics.Op.of(pendingRequest.request()),
-                    driver.nanoTime() - receivedNanos);
+                    driver.nanoTime() - pendingRequest.receivedNanos());
         }
     }
 
@@ -288,7 +290,8 @@ final class RequestHandler implements ReplicatedState.Listener {
             case EdgeRequest.Lease lease when lease.member() == from -> {
                 Reply rejection = caches.handleLease(lease, driver.nanoTime());
                 if (rejection == null) {
-                    driver.read(pendingRequest);
+                    // Its arrival has confirmed the purges; the reply can wait for a heartbeat.
+                    driver.readLazily(pendingRequest);
                 } else {
                     pendingRequest.reply(rejection);
                 }
@@ -328,7 +331,7 @@ final class RequestHandler implements ReplicatedState.Listener {
     /** Sends a retryable request to the leader. The callback runs once, on the event loop. */
     void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
         long now = driver.nanoTime();
-        caches.sendToLeader(request, now + timeoutNanos, now, callback);
+        caches.sendToLeader(request, now + driver.requestTimeoutNanos(timeoutNanos), now, callback);
     }
 
     /** Delivers requests to the leader, which may be this server. */

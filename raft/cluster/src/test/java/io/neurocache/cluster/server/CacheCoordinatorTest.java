@@ -147,6 +147,7 @@ class CacheCoordinatorTest {
         PendingRequest pendingRequest =
                 new PendingRequest(
                         purge,
+                        0,
                         10 * UNKNOWN_LEASE_NANOS,
                         (_, reply) -> replies.add(reply),
                         (_, _) -> new Reply.Done());

@@ -108,6 +108,7 @@ public final class CacheRig {
     private PendingRequest pending(Request request, Consumer<ReplyFrame> replies) {
         return new PendingRequest(
                 request,
+                now(),
                 now() + timeoutNanos,
                 (_, reply) -> replies.accept(new ReplyFrame(request.id(), reply)),
                 (lease, index) -> new Reply.Leased(index));

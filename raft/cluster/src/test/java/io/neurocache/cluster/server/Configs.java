@@ -79,6 +79,7 @@ final class Configs {
                         raft.raft(),
                         raft.storage(),
                         raft.tick(),
+                        raft.electionTimeout(),
                         snapshotBytes,
                         raft.snapshotAge(),
                         raft.memoryBytes(),

@@ -128,6 +128,7 @@ final class Servers implements AutoCloseable {
                         RAFT,
                         storage(id),
                         Duration.ofMillis(20),
+                        Duration.ZERO,
                         64 << 20,
                         Duration.ofDays(1),
                         // As in a daemon with the default heap.

@@ -128,6 +128,7 @@ public final class SimulatedServer {
                         raft,
                         storage,
                         production.tick(),
+                        production.electionTimeout(),
                         snapshotBytes,
                         Duration.ofDays(1),
                         // Not by the heap, so that a seed gives the same run everywhere.
@@ -156,6 +157,11 @@ public final class SimulatedServer {
         // A stopped server keeps nothing for the next start.
         server.handler().driver().close();
         server.close();
+    }
+
+    /** Returns the current election timeout. */
+    public Duration electionTimeout() {
+        return server.electionTimeout();
     }
 
     /** Returns the core. */

@@ -27,6 +27,7 @@ public final class Network {
     /** By host: accepts a connection, and returns its end there. */
     private final Map<Integer, Function<Integer, @Nullable Socket>> ports = new HashMap<>();
 
+    private final int[][] roundTripMillis;
     private int latencyMicros;
     private int lossPermille;
     private @Nullable MessageFaults messageFaults;
@@ -46,6 +47,7 @@ public final class Network {
         this.hosts = hosts;
         cut = new boolean[hosts][hosts];
         off = new boolean[hosts];
+        roundTripMillis = new int[hosts][hosts];
     }
 
     World world() {
@@ -78,12 +80,20 @@ public final class Network {
         lossPermille = loss;
     }
 
+    /** Adds a round trip time between two hosts. A lost packet costs it once more. */
+    void distance(int one, int other, int millis) {
+        roundTripMillis[one][other] = millis;
+        roundTripMillis[other][one] = millis;
+    }
+
     long delayNanos(int from, int to) {
         if (from == to) {
             return 10 * World.MICRO;
         }
         long delay = (latencyMicros / 2 + random.nextInt(latencyMicros + 1)) * World.MICRO;
-        return random.chance(lossPermille) ? delay + 200 * World.MILLI : delay;
+        long roundTrip = roundTripMillis[from][to] * World.MILLI;
+        delay += roundTrip / 2;
+        return random.chance(lossPermille) ? delay + roundTrip + 200 * World.MILLI : delay;
     }
 
     /**

@@ -62,7 +62,7 @@ public final class ServerLife implements AutoCloseable {
     private int lastValue;
     private boolean isConverging;
 
-    private ServerLife(
+    ServerLife(
             ServerPlan plan,
             Path directory,
             Function<ServerLife, Edges> newEdges,

@@ -106,6 +106,35 @@ record ServerPlan(
                 isCut ? random.between(5, 60) : 0);
     }
 
+    /**
+     * Returns a plan for three voters with the limits of production, to which a test adds faults.
+     */
+    static ServerPlan calm(long seed) {
+        return new ServerPlan(
+                seed,
+                3,
+                false,
+                0,
+                true,
+                SimulatedServer.productionLimits(),
+                1 << 20,
+                5,
+                200,
+                0,
+                1_000,
+                0,
+                1,
+                10,
+                0,
+                0,
+                0,
+                false,
+                false,
+                false,
+                0,
+                0);
+    }
+
     private static RaftConfig small(RaftConfig limits, SimRandom random) {
         return new RaftConfig(
                 limits.electionTimeoutTicks(),

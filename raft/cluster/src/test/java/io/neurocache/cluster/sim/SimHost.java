@@ -37,6 +37,7 @@ public final class SimHost implements ClusterListener {
     private boolean isInTrouble;
     private boolean isDamagedInUse;
     private int cutsLeft;
+    private long lastRound;
     private @Nullable SimProcess process;
     private @Nullable SimulatedServer server;
 
@@ -343,7 +344,15 @@ public final class SimHost implements ClusterListener {
                 && isAimedAt()) {
             world.after(random.nextInt(5) * World.MILLI, this::restart);
         }
+        if (message instanceof Message.AppendEntries append) {
+            lastRound = append.round();
+        }
         rules.sent(id, message);
+    }
+
+    /** Returns the last heartbeat round that the server has started. */
+    long lastRound() {
+        return lastRound;
     }
 
     /** Returns whether the server fails now, at a moment that is rare otherwise. */

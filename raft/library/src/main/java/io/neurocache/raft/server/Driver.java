@@ -84,6 +84,12 @@ public final class Driver {
         replica.read(read);
     }
 
+    /** Like {@link #read}, but causes no messages: it waits for the next heartbeat. */
+    public void readLazily(Confirmation read) {
+        scheduleFlush();
+        replica.readLazily(read);
+    }
+
     /**
      * Returns the changes of members if this server leads; else fails the request and returns null.
      */
@@ -117,6 +123,21 @@ public final class Driver {
     /** Returns a member's average response time in microseconds; negative if it is unknown. */
     public long roundTripMicros(int member) {
         return replica.roundTripMicros(member);
+    }
+
+    /** Returns the current election timeout. Safe from any thread. */
+    public long electionTimeoutNanos() {
+        return replica.electionTimeout().nanos();
+    }
+
+    /**
+     * Returns the timeout of a request. It grows with the election timeout, so that a request
+     * outlasts the loss of a leader and a split vote, each of up to two timeouts.
+     *
+     * @param leastNanos the timeout while the voters are close to each other
+     */
+    public long requestTimeoutNanos(long leastNanos) {
+        return leastNanos + 4 * replica.electionTimeout().excessNanos();
     }
 
     /**
@@ -196,7 +217,7 @@ public final class Driver {
 
     /** Reports the data directory of a server that this one has accepted. */
     void connected(PeerFrame.Hello hello) {
-        replica.completed(Peers.connected(hello));
+        replica.connected(Peers.connected(hello));
     }
 
     void statusChanged(StorageStatus changed) {

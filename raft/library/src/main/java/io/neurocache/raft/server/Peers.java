@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +36,7 @@ final class Peers {
     private final EventLoop loop;
     private final PortPipelines pipelines;
     private final RandomGenerator random;
-    private final Executor resolver;
+    private final Environment environment;
     private final PeerLink.Listener listener;
     private final RaftNode node;
     private final long directoryId;
@@ -57,7 +56,7 @@ final class Peers {
             EventLoop loop,
             PortPipelines pipelines,
             RandomGenerator random,
-            Executor resolver,
+            Environment environment,
             PeerLink.Listener listener,
             RaftNode node,
             long directoryId) {
@@ -66,7 +65,7 @@ final class Peers {
         this.loop = loop;
         this.pipelines = pipelines;
         this.random = random;
-        this.resolver = resolver;
+        this.environment = environment;
         this.listener = listener;
         this.node = node;
         this.directoryId = directoryId;
@@ -127,7 +126,8 @@ final class Peers {
                 loop,
                 pipelines,
                 random,
-                resolver,
+                environment.resolver(),
+                environment.nanoClock(),
                 () -> hello(id),
                 this::rejectionOf,
                 listener);
@@ -207,6 +207,12 @@ final class Peers {
     String rejectionOf(int member) {
         PeerLink link = links.get(member);
         return link == null ? "" : link.rejection();
+    }
+
+    /** See {@link PeerLink#roundTripNanos}. */
+    long roundTripNanos(int member) {
+        PeerLink link = links.get(member);
+        return link == null ? 0 : link.roundTripNanos();
     }
 
     private @Nullable MemberEndpoints addressOf(int id) {

@@ -17,6 +17,7 @@ public final class Proposals {
     private final PendingWrites writes;
     private final PendingReads reads = new PendingReads();
     private long lastId;
+    private boolean hasUrgentRead;
 
     /**
      * Creates an instance without requests.
@@ -46,6 +47,12 @@ public final class Proposals {
     /** Adds a read to the current batch. */
     public void read(Confirmation read) {
         reads.add(read);
+        hasUrgentRead = true;
+    }
+
+    /** Adds a read to the current batch that can wait for the next heartbeat. */
+    public void readLazily(Confirmation read) {
+        reads.add(read);
     }
 
     /** Passes the current batches to the core. */
@@ -54,7 +61,10 @@ public final class Proposals {
         if (reads.hasBatch()) {
             long id = nextId();
             reads.submit(id);
-            core.accept(new Event.ReadRequested(id));
+            Event read =
+                    hasUrgentRead ? new Event.ReadRequested(id) : new Event.LazyReadRequested(id);
+            hasUrgentRead = false;
+            core.accept(read);
         }
     }
 

@@ -149,7 +149,7 @@ public final class RaftServer implements AutoCloseable {
                         loop,
                         pipelines,
                         random,
-                        environment.resolver(),
+                        environment,
                         new PeerDispatcher(this::driver),
                         node,
                         opened.directoryId());
@@ -175,7 +175,7 @@ public final class RaftServer implements AutoCloseable {
                         peers,
                         snapshots,
                         application);
-        assembled.replica().completed(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
+        assembled.replica().connected(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
         peers.setConfiguration(node.configuration());
         assembled.listener().membersChanged();
         return assembled;

@@ -27,6 +27,8 @@ import java.util.TreeSet;
  * @param raft limits and timeouts of the core
  * @param storage limits of the files
  * @param tick the duration of a tick of the core
+ * @param electionTimeout zero to follow the measured round trip between voters; the timeout in
+ *     {@code raft} is then the shortest. Otherwise at least {@link #MIN_ELECTION_TIMEOUT}
  * @param snapshotBytes the size of the log since the last snapshot that triggers the next one
  * @param snapshotAge the age of the last snapshot that triggers the next one if there are new
  *     entries
@@ -43,10 +45,14 @@ public record RaftServerConfig(
         RaftConfig raft,
         StorageConfig storage,
         Duration tick,
+        Duration electionTimeout,
         long snapshotBytes,
         Duration snapshotAge,
         long memoryBytes,
         PortSecurity security) {
+
+    /** The shortest election timeout that can be set: four heartbeats. */
+    public static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
     private static final long DEFAULT_SNAPSHOT_BYTES = 256L << 20;
 
@@ -80,6 +86,9 @@ public record RaftServerConfig(
                                 .anyMatch(each -> each.kind() == MemberAddress.Kind.VOTER),
                 "members must include a voter");
         Check.argument(tick.toNanos() >= 1_000_000, "tick must be at least 1 ms");
+        Check.argument(
+                electionTimeout.isZero() || electionTimeout.compareTo(MIN_ELECTION_TIMEOUT) >= 0,
+                "electionTimeout must be zero or at least 200 ms");
         Check.argument(snapshotBytes >= 1, "snapshotBytes must be at least 1");
         Check.argument(!snapshotAge.isNegative(), "snapshotAge must not be negative");
         Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB", memoryBytes);
@@ -97,6 +106,7 @@ public record RaftServerConfig(
                 limits(),
                 StorageConfig.of(id),
                 Duration.ofMillis(10),
+                Duration.ZERO,
                 DEFAULT_SNAPSHOT_BYTES,
                 Duration.ofDays(1),
                 Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
@@ -124,10 +134,29 @@ public record RaftServerConfig(
                 raft,
                 storage,
                 tick,
+                electionTimeout,
                 snapshotBytes,
                 snapshotAge,
                 memoryBytes,
                 other);
+    }
+
+    /** Returns a copy with another election timeout. */
+    public RaftServerConfig withElectionTimeout(Duration other) {
+        return new RaftServerConfig(
+                id,
+                cluster,
+                listen,
+                members,
+                directory,
+                raft,
+                storage,
+                tick,
+                other,
+                snapshotBytes,
+                snapshotAge,
+                memoryBytes,
+                security);
     }
 
     /** Returns the default limits and timeouts of the core. */

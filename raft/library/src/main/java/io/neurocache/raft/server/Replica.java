@@ -45,6 +45,7 @@ final class Replica {
     private final Proposals proposals;
     private final MemberChanges changes;
     private final TickClock ticks;
+    private final ElectionTimeout electionTimeout;
     private final StorageHealth storageHealth;
     private final Applier applier;
     private final RoundTrips roundTrips;
@@ -74,7 +75,8 @@ final class Replica {
                 new MemberChanges(
                         node, peers::addresses, peers::rejectionOf, proposals::nextId, this::step);
         this.ticks = new TickClock(config, nanoClock.getAsLong());
-        this.storageHealth = new StorageHealth(config, storage);
+        this.electionTimeout = new ElectionTimeout(config);
+        this.storageHealth = new StorageHealth(electionTimeout, storage);
         this.applier =
                 new Applier(
                         config.id(),
@@ -112,6 +114,11 @@ final class Replica {
         proposals.read(read);
     }
 
+    /** Adds a read that starts no heartbeat round to the current batch. */
+    void readLazily(Confirmation read) {
+        proposals.readLazily(read);
+    }
+
     /** Passes the current batches of commands and reads to the core. */
     void submit() {
         proposals.submit();
@@ -129,6 +136,10 @@ final class Replica {
     /** See {@link Driver#roundTripMicros}. */
     long roundTripMicros(int member) {
         return roundTrips.micros(member);
+    }
+
+    ElectionTimeout electionTimeout() {
+        return electionTimeout;
     }
 
     /** Returns whether committed entries wait for disk space in the state machine. */
@@ -201,6 +212,13 @@ final class Replica {
         storage.settle(ticket);
         step(new Event.Persisted(ticket));
         driver.scheduleFlush();
+    }
+
+    /** Reports a server that has connected, or this one, and adapts the timeouts. */
+    void connected(Event.Connected server) {
+        electionTimeout.update(node.configuration(), peers::roundTripNanos);
+        step(new Event.TimeoutChanged(ticks.ticksIn(electionTimeout.nanos())));
+        completed(server);
     }
 
     /** Passes the result of another thread's work to the core. */

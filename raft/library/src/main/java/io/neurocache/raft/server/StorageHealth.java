@@ -22,25 +22,22 @@ final class StorageHealth {
     private static final long MAX_FULL_NANOS = 5_000_000_000L;
 
     private final RaftStorage storage;
-    private final long maxWaitNanos;
+    private final ElectionTimeout electionTimeout;
     private boolean isStalled;
     private long leadUntilNanos;
 
     /** Whether this leader has rejected a write because its disk is full. */
     private boolean hasRejected;
 
-    StorageHealth(RaftServerConfig config, RaftStorage storage) {
+    StorageHealth(ElectionTimeout electionTimeout, RaftStorage storage) {
+        this.electionTimeout = electionTimeout;
         this.storage = storage;
-        this.maxWaitNanos =
-                STALLED_ELECTION_TIMEOUTS
-                        * config.raft().electionTimeoutTicks()
-                        * config.tick().toNanos();
     }
 
     /** Returns true once when log writes stall. */
     boolean hasJustStalled() {
         boolean wasStalled = isStalled;
-        isStalled = storage.oldestWaitNanos() > maxWaitNanos;
+        isStalled = storage.oldestWaitNanos() > STALLED_ELECTION_TIMEOUTS * electionTimeout.nanos();
         return isStalled && !wasStalled;
     }
 

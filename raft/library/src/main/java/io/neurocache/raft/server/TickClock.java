@@ -33,6 +33,11 @@ final class TickClock {
         return Math.max(tickNanos, isAlone ? ALONE_TICK_NANOS : 0);
     }
 
+    /** Returns the number of whole ticks in a time. */
+    int ticksIn(long nanos) {
+        return (int) (nanos / tickNanos);
+    }
+
     /** Returns the number of ticks since the last call. */
     int elapsedTicks(long nowNanos) {
         long passed = (nowNanos - lastTickNanos) / tickNanos;

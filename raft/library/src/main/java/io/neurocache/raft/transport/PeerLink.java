@@ -15,10 +15,14 @@ import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
 import io.neurocache.raft.wire.PeerWriter;
 import io.neurocache.raft.wire.WireException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +53,11 @@ public final class PeerLink {
     /** The number of Hellos without any reply after which the connection is closed. */
     private static final int MAX_UNANSWERED_HELLOS = 3;
 
+    /** The number of Hellos whose fastest reply counts as the round trip. */
+    private static final int MEASURED_HELLOS = 8;
+
     private final EventLoop loop;
+    private final LongSupplier nanoClock;
     private final PortPipelines pipelines;
     private final Supplier<PeerFrame.Hello> hello;
     private final int from;
@@ -61,6 +69,14 @@ public final class PeerLink {
     private @Nullable FrameConnection connection;
     private @Nullable Future<?> nextHello;
     private int unansweredHellos;
+
+    /**
+     * When the Hellos on this connection were sent that have no reply yet, and the last round
+     * trips.
+     */
+    private final Deque<Long> helloSentNanos = new ArrayDeque<>();
+
+    private final Deque<Long> roundTrips = new ArrayDeque<>();
 
     /** The last valid Hello of the other side. */
     private PeerFrame.@Nullable Hello accepted;
@@ -107,10 +123,12 @@ public final class PeerLink {
             PortPipelines pipelines,
             RandomGenerator random,
             Executor resolver,
+            LongSupplier nanoClock,
             Supplier<PeerFrame.Hello> hello,
             Function<PeerFrame.Hello, String> rejectionOf,
             Listener listener) {
         this.loop = loop;
+        this.nanoClock = nanoClock;
         this.pipelines = pipelines;
         this.hello = hello;
         this.from = hello.get().from();
@@ -191,8 +209,24 @@ public final class PeerLink {
             return;
         }
         unansweredHellos++;
+        keepLatest(helloSentNanos, nanoClock.getAsLong());
         write(open, hello.get());
         open.flush();
+    }
+
+    private static void keepLatest(Deque<Long> values, long value) {
+        if (values.size() == MEASURED_HELLOS) {
+            values.removeFirst();
+        }
+        values.addLast(value);
+    }
+
+    /**
+     * Returns the shortest of the last round trips, also of earlier connections; 0 before the
+     * first. Longer ones tell of a pause or a lost packet, not of the distance.
+     */
+    public long roundTripNanos() {
+        return roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);
     }
 
     /** Returns why one of the servers has rejected the other; empty if none has. */
@@ -238,6 +272,7 @@ public final class PeerLink {
                 return;
             }
             unansweredHellos = 0;
+            helloSentNanos.clear();
             nextHello =
                     loop.scheduleWithFixedDelay(
                             PeerLink.this::sendHello, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
@@ -278,6 +313,9 @@ public final class PeerLink {
             rejection = rejectionOf.apply(reply);
             accepted = rejection.isEmpty() ? reply : null;
             if (accepted != null) {
+                if (!helloSentNanos.isEmpty()) {
+                    keepLatest(roundTrips, nanoClock.getAsLong() - helloSentNanos.removeFirst());
+                }
                 dialer.resetBackoff();
                 lastWarning = "";
                 listener.connected(reply);

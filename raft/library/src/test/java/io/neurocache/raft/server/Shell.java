@@ -76,6 +76,7 @@ final class Shell implements StorageListener, AutoCloseable {
                         RAFT,
                         limits,
                         TICK,
+                        Duration.ZERO,
                         1L << 30,
                         Duration.ofDays(1),
                         32 << 20,
@@ -101,7 +102,7 @@ final class Shell implements StorageListener, AutoCloseable {
                         channel.eventLoop(),
                         new PortPipelines(() -> PortSecurity.NONE, buffers, Runnable::run),
                         random,
-                        Runnable::run,
+                        Environment.real(),
                         new NoPeers(),
                         node,
                         storage.directoryId());

@@ -1,6 +1,7 @@
 package io.neurocache.raft.sim;
 
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Event;
 import io.neurocache.raft.sim.check.LogMirror;
 
 /**
@@ -103,6 +104,9 @@ public final class SeededNemesis implements Nemesis {
             case 9 -> cluster.chaos.heal();
             case 10 -> {
                 cluster.time.drift(id);
+                int timeout = plan.config().electionTimeoutTicks();
+                cluster.server(id)
+                        .step(new Event.TimeoutChanged(random.between(timeout, 2 * timeout)));
                 cluster.server(id).diskSlowness = random.between(1, 10);
             }
             default -> {

@@ -345,7 +345,11 @@ final class SimNode {
 
     /** Requests a client's read. Its id gets an increasing number. */
     void read(long request) {
-        step(new Event.ReadRequested(Requests.numbered(request, ++readCounter)));
+        long readId = Requests.numbered(request, ++readCounter);
+        step(
+                readCounter % 4 == 0
+                        ? new Event.LazyReadRequested(readId)
+                        : new Event.ReadRequested(readId));
     }
 
     /** Reads the chunk of the snapshot that the core requested. */

@@ -1,0 +1,56 @@
+package io.neurocache.neurod.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.cluster.server.ClusterListener;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.cluster.server.ClusterServerConfig;
+import io.neurocache.neurod.config.Arguments;
+import io.neurocache.neurod.config.Option;
+import io.neurocache.neurod.config.Settings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RaftSettingsTest {
+    @Test
+    void theServerUsesTheTimingOfNodesYaml(@TempDir Path directory) throws Exception {
+        Path nodes = directory.resolve("nodes.yaml");
+        Files.writeString(
+                nodes,
+                """
+                nodes: { 1: "127.0.0.1:7000" }
+                timing: { election-timeout: 3s, lease: 20s }
+                """);
+        Map<Option, List<String>> flags =
+                Map.of(
+                        Option.CONFIG, List.of(nodes.toString()),
+                        Option.RAFT_LISTEN, List.of("127.0.0.1:0"),
+                        Option.DATA_DIR, List.of(directory.toString()));
+        ClusterServerConfig config =
+                RaftSettings.of(
+                        Settings.read(new Arguments(flags, Map.of())),
+                        "test",
+                        directory.resolve("raft"));
+
+        assertEquals(Duration.ofSeconds(20), config.lease());
+        try (ClusterServer server = new ClusterServer(config)) {
+            server.start(
+                    new ClusterListener() {
+                        @Override
+                        public void leaderChanged(long term, int leader) {}
+
+                        @Override
+                        public void failed(String message) {
+                            throw new AssertionError(message);
+                        }
+                    },
+                    null);
+            assertEquals(Duration.ofSeconds(3), server.electionTimeout());
+        }
+    }
+}
