@@ -202,7 +202,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         notifier,
                         compressor,
                         counters,
-                        environment);
+                        clock);
         inspector = new StoredObjectInspector(objects, cluster, activeFills, routes::get, clock);
         prefetcher =
                 new Prefetcher(
@@ -442,7 +442,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     public void close() throws IOException {
         gate.close();
         compressor.close();
-        cache.close();
+
         CatalogReporter reporter = catalogReporter;
         if (reporter != null) {
             reporter.close();

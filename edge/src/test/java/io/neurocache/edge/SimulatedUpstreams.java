@@ -175,8 +175,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
             state = response.isStorable() ? "while storing" : "while passing";
             Fields.Builder fields = response.head().fields().toBuilder();
             if (isPeer) {
-                PeerResponseInfo info =
-                        new PeerResponseInfo(PEER, PeerResponseInfo.NOW, true, false);
+                PeerResponseInfo info = PeerResponseInfo.relayedBy(PEER);
                 fields.set(PeerRequestInfo.NAME, info.fieldValue());
             }
             long length = response.hasLength() ? response.body().length : -1;

@@ -18,6 +18,9 @@ final class Body {
     private final ExtentSizes sizes;
     private final CRC32C crc = new CRC32C();
 
+    /** Of all bytes as they arrived. Moving them does not change it. */
+    private final CRC32C wholeCrc = new CRC32C();
+
     private boolean inPlace;
     private int[] crcs = new int[4];
     private int usedOfLast;
@@ -67,7 +70,11 @@ final class Body {
 
     private void fill(ByteBuffer source) {
         int n = Math.min(source.remaining(), runs.lastLength() - usedOfLast);
-        crc.update(source.slice(source.position(), n));
+        ByteBuffer bytes = source.slice(source.position(), n);
+        wholeCrc.update(bytes);
+        if (!inPlace) {
+            crc.update(bytes.rewind());
+        }
         store.mappedMemory.copyIn(source, runs.lastOffset() + usedOfLast, n);
         usedOfLast += n;
         long total = written + n;
@@ -109,13 +116,13 @@ final class Body {
         closeLastCrc();
     }
 
-    /** Returns the checksum of a body that was written in place. */
-    int crcInPlace() {
-        return crcs[0];
+    /** Returns the checksum of all bytes so far. */
+    int checksum() {
+        return (int) wholeCrc.getValue();
     }
 
-    /** Copies the whole body into one slot, which belongs to the head. Returns its checksum. */
-    int moveToOneSlot(long offset) {
+    /** Copies the whole body into one slot, which belongs to the head. */
+    void moveToOneSlot(long offset) {
         Runs before = runs;
         long to = offset;
         for (int i = 0; i < before.count(); i++) {
@@ -127,7 +134,6 @@ final class Body {
         for (int i = 0; i < before.count(); i++) {
             store.retire(handle, before.slot(i));
         }
-        return before.count() == 1 ? crcs[0] : store.headSlots.crc(offset, (int) written);
     }
 
     /**

@@ -8,11 +8,11 @@ package io.neurocache.slab;
  * @param meta the meta bytes
  * @param table the extents of the body; empty if the body is in the head slot
  * @param bodyLength the length of the body in bytes
- * @param inlineBodyCrc the CRC-32C of a body in the head slot, otherwise 0
+ * @param bodyCrc the CRC-32C of the whole body
  */
 // A record for its brevity; descriptions are never compared.
 @SuppressWarnings("ArrayRecordComponent")
-record Description(byte[] key, byte[] meta, Extent[] table, long bodyLength, int inlineBodyCrc) {
+record Description(byte[] key, byte[] meta, Extent[] table, long bodyLength, int bodyCrc) {
 
     /** Returns the number of bytes in the head slot after its header. */
     long headBytes() {

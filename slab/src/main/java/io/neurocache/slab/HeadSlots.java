@@ -166,14 +166,8 @@ final class HeadSlots {
                 && crc(from, (int) length) == descriptors.headCrc(descriptor);
     }
 
-    boolean isBodyIntact(long descriptor) {
-        for (int i = 0; i < runs(descriptor); i++) {
-            int crc = crc(runOffset(descriptor, i), runLength(descriptor, i));
-            if (crc != runCrc(descriptor, i)) {
-                return false;
-            }
-        }
-        return true;
+    boolean isRunIntact(long descriptor, int i) {
+        return crc(runOffset(descriptor, i), runLength(descriptor, i)) == runCrc(descriptor, i);
     }
 
     int crc(long offset, int length) {

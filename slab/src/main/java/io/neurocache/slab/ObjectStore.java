@@ -185,7 +185,7 @@ final class ObjectStore {
                         tableBytes + key.length + meta.length);
         descriptors.writeLengths(
                 descriptor, key.length, meta.length, description.bodyLength(), millis);
-        descriptors.writeChecksums(descriptor, headCrc, description.inlineBodyCrc());
+        descriptors.writeChecksums(descriptor, headCrc, description.bodyCrc());
         descriptors.writeHash(descriptor, hash.low(key), hash.high(key));
     }
 

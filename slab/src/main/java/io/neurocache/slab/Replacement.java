@@ -73,7 +73,7 @@ final class Replacement {
                         meta,
                         store.headSlots.table(from),
                         store.descriptors.bodyLength(from),
-                        0);
+                        store.descriptors.bodyCrc(from));
         long head = allocateHead(description);
         if (head == PageAllocator.NONE) {
             return Slab.NONE;

@@ -228,6 +228,19 @@ public final class Slab implements AutoCloseable {
         return store.mappedMemory.segment().address();
     }
 
+    /** Returns the CRC-32C that the body had when it was written. Does not read the body. */
+    public int checksum(long handle) {
+        return store.descriptors.bodyCrc(at(handle));
+    }
+
+    /**
+     * Returns whether the object was written or verified since the slab was opened. Any other may
+     * have been torn by a power loss.
+     */
+    public boolean isVerified(long handle) {
+        return store.descriptors.verifiedAtSeconds(at(handle)) != 0;
+    }
+
     /**
      * Returns whether the checksums have not been verified since the start, or not within the
      * interval.
@@ -245,16 +258,30 @@ public final class Slab implements AutoCloseable {
      * @return false if the object is corrupt. It has then been removed and must not be served
      */
     public boolean verify(long handle) {
-        long descriptor = at(handle);
-        boolean right =
-                store.isDescriptionIntact(handle) && store.headSlots.isBodyIntact(descriptor);
-        if (right) {
-            store.descriptors.verifiedAtSeconds(descriptor, nowSeconds());
-            store.repairOwners(handle);
-        } else {
+        for (int i = 0; i == 0 || i < extentCount(handle); i++) {
+            if (!verifyExtent(handle, i)) {
+                return false;
+            }
+        }
+        markVerified(handle);
+        return true;
+    }
+
+    /** Does the same for the head and one extent, which has at most 4 MiB. */
+    public boolean verifyExtent(long handle, int i) {
+        boolean isIntact =
+                store.isDescriptionIntact(handle)
+                        && store.headSlots.isRunIntact(checked(handle, i), i);
+        if (!isIntact) {
             store.remove(handle);
         }
-        return right;
+        return isIntact;
+    }
+
+    /** Records that {@link #verifyExtent} has accepted every extent of the object. */
+    public void markVerified(long handle) {
+        store.descriptors.verifiedAtSeconds(at(handle), nowSeconds());
+        store.repairOwners(handle);
     }
 
     /** Returns when the object was written, in milliseconds since the epoch. */

@@ -125,6 +125,11 @@ public final class SlabWriter {
         return body.written();
     }
 
+    /** Returns the CRC-32C of the bytes written so far. */
+    public int checksum() {
+        return body.checksum();
+    }
+
     /** Returns the number of extents so far. */
     public int extentCount() {
         return body.runs().count();
@@ -230,7 +235,7 @@ public final class SlabWriter {
     private boolean place(byte[] meta) {
         long inlineBytes = (long) key.length + meta.length + body.written();
         if (inlineSlot != PageAllocator.NONE) {
-            describe(inlineSlot, meta, NO_EXTENTS, body.crcInPlace());
+            describe(inlineSlot, meta, NO_EXTENTS);
             return true;
         }
         if (meta.length > Slab.MAX_META_BYTES) {
@@ -251,9 +256,9 @@ public final class SlabWriter {
             return false;
         }
         long to = slot + SizeClasses.SLOT_HEADER_BYTES + key.length + meta.length;
-        int bodyCrc = body.moveToOneSlot(to);
+        body.moveToOneSlot(to);
         inlineSlot = slot;
-        describe(slot, meta, NO_EXTENTS, bodyCrc);
+        describe(slot, meta, NO_EXTENTS);
         return true;
     }
 
@@ -270,12 +275,13 @@ public final class SlabWriter {
         if (head == PageAllocator.NONE) {
             return false;
         }
-        describe(head, meta, body.table(), 0);
+        describe(head, meta, body.table());
         return true;
     }
 
-    private void describe(long head, byte[] meta, Extent[] table, int bodyCrc) {
-        Description description = new Description(key, meta, table, body.written(), bodyCrc);
+    private void describe(long head, byte[] meta, Extent[] table) {
+        Description description =
+                new Description(key, meta, table, body.written(), body.checksum());
         store.describe(handle, head, description, millis);
         long descriptor = store.descriptors.offset(handle);
         store.descriptors.writeHead(descriptor, head, table.length);

@@ -12,6 +12,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +64,9 @@ class CorruptionTest {
 
     private static boolean isRight(ObjectStore store, long handle) {
         long descriptor = store.descriptors.offset(handle);
-        return store.headSlots.isHeadIntact(descriptor) && store.headSlots.isBodyIntact(descriptor);
+        return store.headSlots.isHeadIntact(descriptor)
+                && IntStream.range(0, store.headSlots.runs(descriptor))
+                        .allMatch(i -> store.headSlots.isRunIntact(descriptor, i));
     }
 
     /** Corrupts a byte while the slab is closed: no corrupt byte is ever served. */

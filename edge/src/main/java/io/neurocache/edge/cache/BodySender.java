@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ final class BodySender implements Exchange.Listener {
     private final List<BodyPart> parts;
     private final String after;
     private final LongAdder sentBytes;
+    private final Supplier<Fields> trailers;
 
     private int part;
     private boolean beforeSent;
@@ -59,18 +61,21 @@ final class BodySender implements Exchange.Listener {
      * @param source released when the exchange is closed
      * @param after sent after the last part, in ISO-8859-1
      * @param sentBytes counts the bytes of the body
+     * @param trailers called after the last byte
      */
     BodySender(
             Exchange exchange,
             BodyReader source,
             List<BodyPart> parts,
             String after,
-            LongAdder sentBytes) {
+            LongAdder sentBytes,
+            Supplier<Fields> trailers) {
         this.exchange = exchange;
         this.source = source;
         this.parts = parts;
         this.after = after;
         this.sentBytes = sentBytes;
+        this.trailers = trailers;
     }
 
     /** Sends as much as possible now. */
@@ -110,6 +115,9 @@ final class BodySender implements Exchange.Listener {
         long readable = Math.min(source.available() - position, current.length() - sentOfPart);
         if (readable > 0) {
             var bytes = source.read(position, (int) Math.min(readable, CHUNK_BYTES));
+            if (bytes == null) {
+                return abort();
+            }
             sentOfPart += bytes.readableBytes();
             sentBytes.add(bytes.readableBytes());
             boolean isSmall =
@@ -126,10 +134,16 @@ final class BodySender implements Exchange.Listener {
             return true;
         }
         if (readable <= 0 && state == BodyReader.State.BROKEN) {
-            finished = true;
-            exchange.abort();
+            return abort();
         }
         return readable > 0;
+    }
+
+    /** Ends a response that cannot be completed. Returns false. */
+    private boolean abort() {
+        finished = true;
+        exchange.abort();
+        return false;
     }
 
     private static ByteBuf copy(ByteBuf bytes) {
@@ -145,7 +159,7 @@ final class BodySender implements Exchange.Listener {
         if (!after.isEmpty()) {
             exchange.writeBody(new BodyPart(after, 0, 0).beforeBytes());
         }
-        exchange.finish(Fields.EMPTY);
+        exchange.finish(trailers.get());
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
@@ -20,22 +19,21 @@ import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.Reuse;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
-import io.neurocache.edge.store.Verifier;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The cache: looks up the object of a request and serves it, validates it or fetches it.
  *
  * <p>Safe from any event loop; each exchange is handled on its own.
  */
-public final class Cache implements AutoCloseable {
+public final class Cache {
     /** A peer may have applied a purge a few milliseconds before this edge. */
     private static final long CATCH_UP_MILLIS = 2;
 
@@ -43,7 +41,7 @@ public final class Cache implements AutoCloseable {
 
     private final ResponseStore store;
     private final Variants variants;
-    private final Verifier verifier;
+    private final Scrubber scrubber;
     private final Cluster cluster;
     private final UpstreamSelector upstreams;
     private final ActiveFills activeFills;
@@ -74,10 +72,10 @@ public final class Cache implements AutoCloseable {
             ObserverNotifier observerNotifier,
             Compressor compressor,
             EdgeCounters counters,
-            EdgeEnvironment environment) {
+            EdgeClock clock) {
         this.store = objects.store();
         this.variants = objects.variants();
-        this.verifier = new Verifier(store.slab(), counters, environment);
+        this.scrubber = objects.scrubber();
         this.cluster = cluster;
         this.upstreams = upstreams;
         this.activeFills = activeFills;
@@ -88,7 +86,7 @@ public final class Cache implements AutoCloseable {
         this.observerNotifier = observerNotifier;
         this.compressor = compressor;
         this.counters = counters;
-        this.clock = environment.clock();
+        this.clock = clock;
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */
@@ -134,30 +132,11 @@ public final class Cache implements AutoCloseable {
                         cacheRequest.key(),
                         cacheRequest.routeIdentity(),
                         cacheRequest.head().fields());
-        if (handle == Slab.NONE) {
-            missAbsent(exchange, cacheRequest, attempts);
-            return;
-        }
-        if (store.slab().needsVerification(handle)) {
-            verifier.check(
-                    handle,
-                    exchange.eventLoop(),
-                    sound -> verified(exchange, cacheRequest, attempts, handle, seenIndex, sound));
-        } else {
-            verified(exchange, cacheRequest, attempts, handle, seenIndex, true);
-        }
-    }
-
-    private void verified(
-            Exchange exchange,
-            CacheRequest cacheRequest,
-            int attempts,
-            long handle,
-            long seenIndex,
-            boolean sound) {
-        @Nullable StoredHead head = sound ? StoredHead.read(store.slab().meta(handle)) : null;
+        StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
         if (head == null) {
-            store.slab().release(handle);
+            if (handle != Slab.NONE) {
+                store.slab().release(handle);
+            }
             missAbsent(exchange, cacheRequest, attempts);
         } else {
             handleFound(
@@ -339,6 +318,7 @@ public final class Cache implements AutoCloseable {
             counters.hits.increment();
         }
         store.served(found.handle());
+        scrubber.served(found.handle());
         compressor.submit(found.handle(), found.head());
         long ttl = found.head().freshness().ttlSeconds(clock.millis());
         long length = found.head().bodyLength(store.slab().bodyLength(found.handle()));
@@ -388,10 +368,5 @@ public final class Cache implements AutoCloseable {
 
     private boolean mayAskPeers(CacheRequest cacheRequest) {
         return cacheRequest.peer() == null && upstreams.hasPeers();
-    }
-
-    @Override
-    public void close() {
-        verifier.close();
     }
 }

@@ -218,8 +218,7 @@ public final class PassThrough {
 
     /** Returns the head for a peer, which adds {@code Cache-Status} for its client itself. */
     private ResponseHead forPeer(ResponseHead fromOrigin) {
-        PeerResponseInfo info =
-                new PeerResponseInfo(self.getAsInt(), PeerResponseInfo.NOW, true, false);
+        PeerResponseInfo info = PeerResponseInfo.relayedBy(self.getAsInt());
         Fields.Builder fields = HopByHop.endToEnd(fromOrigin.fields()).toBuilder();
         fields.set(PeerRequestInfo.NAME, info.fieldValue());
         return new ResponseHead(fromOrigin.status(), fields.build());

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,15 +71,23 @@ public final class Responder {
         Fields.Builder fields = Fields.builder(MAX_OWN_LINES);
         fields.add(
                 "Age", Long.toString(selectedResponse.head().freshness().currentAgeSeconds(now)));
+        Supplier<Fields> trailers = () -> Fields.EMPTY;
         if (peer == null) {
             fields.add(CacheStatus.NAME, cacheStatus.after(null));
         } else {
-            fields.add(
-                    PeerRequestInfo.NAME,
-                    peerResponse(selectedResponse.head(), cacheStatus).fieldValue());
+            PeerResponseInfo info = peerResponse(selectedResponse, cacheStatus);
+            fields.add(PeerRequestInfo.NAME, info.fieldValue());
+            if (info.checksum().isEmpty()) {
+                fields.add("Trailer", PeerRequestInfo.NAME);
+                trailers =
+                        () ->
+                                Fields.of(
+                                        PeerRequestInfo.NAME,
+                                        peerResponse(selectedResponse, cacheStatus).fieldValue());
+            }
         }
         LongAdder counted = peer == null ? sentBytes : counters.bytesToPeers;
-        Response response = new Response(exchange, selectedResponse, fields, counted);
+        Response response = new Response(exchange, selectedResponse, fields, counted, trailers);
         if (hasPrecondition(request.fields()) && respondToPrecondition(response, now)) {
             return;
         }
@@ -96,12 +105,14 @@ public final class Responder {
         }
     }
 
-    private PeerResponseInfo peerResponse(StoredHead head, CacheStatus cacheStatus) {
+    private PeerResponseInfo peerResponse(SelectedResponse response, CacheStatus cacheStatus) {
+        StoredHead head = response.head();
         return new PeerResponseInfo(
                 self.getAsInt(),
                 head.asOfIndex(),
                 cacheStatus instanceof CacheStatus.Forwarded,
-                head.provenance() == StoredHead.Provenance.UPLOAD);
+                head.provenance() == StoredHead.Provenance.UPLOAD,
+                response.body().checksum());
     }
 
     /** What the methods below need to send a response. */
@@ -109,7 +120,8 @@ public final class Responder {
             Exchange exchange,
             SelectedResponse selected,
             Fields.Builder fields,
-            LongAdder sentBytes) {}
+            LongAdder sentBytes,
+            Supplier<Fields> trailers) {}
 
     private static boolean hasPrecondition(Fields fields) {
         for (String name : PRECONDITIONS) {
@@ -247,7 +259,13 @@ public final class Responder {
     private static void sendParts(Response response, List<BodyPart> parts, String after) {
         BodyReader body = response.selected().body();
         BodySender sender =
-                new BodySender(response.exchange(), body, parts, after, response.sentBytes());
+                new BodySender(
+                        response.exchange(),
+                        body,
+                        parts,
+                        after,
+                        response.sentBytes(),
+                        response.trailers());
         response.exchange().setListener(sender);
         body.follow(sender::progress);
     }

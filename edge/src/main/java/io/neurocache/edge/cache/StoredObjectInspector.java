@@ -173,7 +173,7 @@ public final class StoredObjectInspector implements CacheInspector {
         Slab slab = store.slab();
         try {
             boolean isSmall = store.bodyLength(handle) <= maxBytes;
-            if (!isSmall || (slab.needsVerification(handle) && !slab.verify(handle))) {
+            if (!isSmall || !store.verify(handle)) {
                 return null;
             }
             byte[] body = new byte[(int) store.bodyLength(handle)];

@@ -96,9 +96,7 @@ public final class Compressor implements AutoCloseable {
         long handle = slab.acquireById(id);
         try {
             StoredHead head = handle == Slab.NONE ? null : StoredHead.read(slab.meta(handle));
-            if (head != null
-                    && head.isPending()
-                    && (!slab.needsVerification(handle) || slab.verify(handle))) {
+            if (head != null && head.isPending() && store.verify(handle)) {
                 compress(handle, head);
             }
         } finally {
@@ -116,7 +114,12 @@ public final class Compressor implements AutoCloseable {
         ObjectWriter writer = store.headlessWriter(slabKey, length + (long) (length * USUAL_RATIO));
         try {
             List<Copy> copies = write(handle, key, head, writer);
-            byte[] meta = head.withCopies(new CompressedCopies(false, copies));
+            if (!store.verify(handle)) {
+                // Again, because damage since the first time would get the writer's new checksum.
+                return;
+            }
+            byte[] meta =
+                    head.withCopies(new CompressedCopies(false, copies, slab.checksum(handle)));
             if (variants.replace(handle, key, cluster.activePurges(), () -> writer.commit(meta))) {
                 counters.compressed.increment();
             } else {

@@ -136,7 +136,8 @@ final class Dictionaries {
             if (head == null
                     || head.verdict(activePurges, version) != Verdict.CURRENT
                     || length == 0
-                    || length > MAX_BYTES) {
+                    || length > MAX_BYTES
+                    || !store.verify(dictionary)) {
                 return null;
             }
             store.touched(dictionary);

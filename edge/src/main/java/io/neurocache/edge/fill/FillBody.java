@@ -9,6 +9,7 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.slab.Slab;
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -188,6 +189,14 @@ final class FillBody {
         @Override
         public State state() {
             return state;
+        }
+
+        @Override
+        public OptionalInt checksum() {
+            // The volatile state is written after the last byte.
+            return state == State.COMPLETE && tail == null
+                    ? OptionalInt.of(writer.checksum())
+                    : OptionalInt.empty();
         }
 
         @Override

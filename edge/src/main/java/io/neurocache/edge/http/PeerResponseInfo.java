@@ -3,6 +3,7 @@ package io.neurocache.edge.http;
 import io.neurocache.edge.http.StructuredDictionary.BooleanItem;
 import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param isFetched whether the object was fetched from an origin, by this request or one that it
  *     was collapsed with
  * @param isUpload whether a client uploaded the object, so that no origin has it
+ * @param checksum the CRC-32C that the whole body had when it was first stored, also in a 206. If
+ *     the body is still arriving, the field is repeated with it in the trailers
  */
-public record PeerResponseInfo(int member, long asOfIndex, boolean isFetched, boolean isUpload) {
+public record PeerResponseInfo(
+        int member, long asOfIndex, boolean isFetched, boolean isUpload, OptionalInt checksum) {
     /** Stands for the current index. */
     public static final long NOW = -1;
+
+    /** Returns the field for a response that an edge passes on from its origin. */
+    public static PeerResponseInfo relayedBy(int member) {
+        return new PeerResponseInfo(member, NOW, true, false, OptionalInt.empty());
+    }
 
     /** Parses the field of a response; null if it is absent or not valid. */
     public static @Nullable PeerResponseInfo of(Fields response) {
@@ -40,7 +49,13 @@ public record PeerResponseInfo(int member, long asOfIndex, boolean isFetched, bo
             asOfIndex = index;
         }
         return new PeerResponseInfo(
-                (int) member, asOfIndex, isSet(members, "fetched"), isSet(members, "upload"));
+                (int) member,
+                asOfIndex,
+                isSet(members, "fetched"),
+                isSet(members, "upload"),
+                members.get("crc") instanceof IntegerItem(long crc)
+                        ? OptionalInt.of((int) crc)
+                        : OptionalInt.empty());
     }
 
     private static boolean isSet(Map<String, StructuredDictionary.Item> members, String name) {
@@ -53,6 +68,9 @@ public record PeerResponseInfo(int member, long asOfIndex, boolean isFetched, bo
                 + member
                 + (asOfIndex == NOW ? "" : ", born=" + asOfIndex)
                 + (isFetched ? ", fetched" : "")
-                + (isUpload ? ", upload" : "");
+                + (isUpload ? ", upload" : "")
+                + (checksum.isPresent()
+                        ? ", crc=" + Integer.toUnsignedString(checksum.getAsInt())
+                        : "");
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.edge.reporting;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.http.BodyDigest;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * Computes the SHA-256 of a body in steps. Holds a reference to the object until {@link #close}.
@@ -16,6 +17,7 @@ final class BodyHasher implements AutoCloseable {
     private final String key;
     private final long handle;
     private final BodyDigest digest = new BodyDigest();
+    private final CRC32C crc = new CRC32C();
     private int piece;
     private int offset;
     private long left;
@@ -26,10 +28,6 @@ final class BodyHasher implements AutoCloseable {
         this.key = key;
         this.handle = handle;
         this.left = reportableObjects.size(handle);
-    }
-
-    String key() {
-        return key;
     }
 
     /** Returns whether the object can still be found by its key. */
@@ -47,6 +45,7 @@ final class BodyHasher implements AutoCloseable {
         ByteBuffer bytes = reportableObjects.piece(handle, piece).position(offset);
         int length = (int) Math.min(left, Math.min(STEP_BYTES, bytes.remaining()));
         digest.update(bytes.limit(offset + length));
+        crc.update(bytes.position(offset));
         offset += length;
         left -= length;
         if (offset == bytes.capacity()) {
@@ -56,10 +55,15 @@ final class BodyHasher implements AutoCloseable {
         return length;
     }
 
-    /** Returns the properties of the body after all of it has been read. */
-    ObjectCatalog.Content content() {
-        return new ObjectCatalog.Content(
-                reportableObjects.size(handle), digest.finish(), reportableObjects.expires(handle));
+    /** Adds the object to a batch after all of it has been read, or removes it if it is damaged. */
+    void placeIn(Batch batch) {
+        if (reportableObjects.isIntact(handle, (int) crc.getValue())) {
+            long size = reportableObjects.size(handle);
+            batch.place(
+                    key,
+                    new ObjectCatalog.Content(
+                            size, digest.finish(), reportableObjects.expires(handle)));
+        }
     }
 
     @Override

@@ -188,7 +188,7 @@ final class PlacementReporter {
             while (!whole.isWhole()) {
                 smallLimiter.take(whole.step());
             }
-            batch.place(key, whole.content());
+            whole.placeIn(batch);
         }
     }
 
@@ -228,7 +228,7 @@ final class PlacementReporter {
             // Its key has been recorded again for that.
             close();
         } else if (running.isWhole()) {
-            batch.place(running.key(), running.content());
+            running.placeIn(batch);
             close();
         } else {
             largeLimiter.take(running.step());

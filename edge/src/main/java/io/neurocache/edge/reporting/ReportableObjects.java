@@ -98,6 +98,13 @@ final class ReportableObjects {
         return store.isCurrent(handle);
     }
 
+    /** Returns whether a body has its first checksum. If not, the object is verified in full. */
+    boolean isIntact(long handle, int actualChecksum) {
+        StoredHead head = StoredHead.read(slab.meta(handle));
+        return (head != null && store.checksum(handle, head) == actualChecksum)
+                || store.verify(handle);
+    }
+
     /** Returns the length of a referenced object's body in bytes. */
     long size(long handle) {
         return store.bodyLength(handle);

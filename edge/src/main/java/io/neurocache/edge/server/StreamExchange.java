@@ -33,6 +33,10 @@ final class StreamExchange extends BaseExchange {
     private final InetSocketAddress remoteAddress;
     private final boolean secure;
     private boolean endSent;
+
+    /** Whether the head announced trailers, so that the last byte does not end the stream. */
+    private boolean hasTrailers;
+
     private boolean continuePending;
     private boolean hasUnchargedView;
     private long pendingBytes;
@@ -135,6 +139,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     void sendHead(ResponseHead head, ByteBuf storedFields, BodyKind kind) {
+        hasTrailers = head.fields().contains("Trailer");
         Fields fields = head.fields();
         String altSvc =
                 protocol() == HttpVersion.HTTP_2 && secure
@@ -157,8 +162,8 @@ final class StreamExchange extends BaseExchange {
         while (data.readableBytes() > MAX_WRITE_BYTES) {
             write(data.readRetainedSlice(MAX_WRITE_BYTES), false);
         }
-        endSent = last;
-        write(data, last);
+        endSent = last && !hasTrailers;
+        write(data, endSent);
         output.flushLater();
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a body in the slab, complete or still growing. Confined to one event loop. */
@@ -12,13 +13,20 @@ public interface BodyReader {
     State state();
 
     /**
+     * Returns the CRC-32C that the body had when it was first stored; empty until it is complete,
+     * and if it outgrew the slab. Not for compressed copies.
+     */
+    OptionalInt checksum();
+
+    /**
      * Reads contiguous bytes, at least one.
      *
      * @param position below {@link #available}
      * @param maxBytes at least 1
-     * @return a buffer that the caller must release and that keeps the object alive until then
+     * @return a buffer that the caller must release and that keeps the object alive until then;
+     *     null if the bytes are damaged
      */
-    ByteBuf read(long position, int maxBytes);
+    @Nullable ByteBuf read(long position, int maxBytes);
 
     /**
      * Returns the whole body as one buffer that the caller must release, instead of calling {@link

@@ -15,13 +15,14 @@ import java.util.List;
  *
  * @param isPending whether the response is still to be compressed
  * @param list the copies, preferred first, at most {@value #MAX_COPIES}
+ * @param checksum the CRC-32C of the body without them; 0 if there are none
  */
-public record CompressedCopies(boolean isPending, List<Copy> list) {
+public record CompressedCopies(boolean isPending, List<Copy> list, int checksum) {
     /** The response is not to be compressed, or was not worth it. */
-    public static final CompressedCopies NONE = new CompressedCopies(false, List.of());
+    public static final CompressedCopies NONE = new CompressedCopies(false, List.of(), 0);
 
     /** The response is to be compressed. */
-    public static final CompressedCopies PENDING = new CompressedCopies(true, List.of());
+    public static final CompressedCopies PENDING = new CompressedCopies(true, List.of(), 0);
 
     static final int MAX_COPIES = 8;
 

@@ -2,6 +2,7 @@ package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
 import io.neurocache.slab.Slab;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a published object's body from its extents, mostly sequentially. It remembers the last
@@ -14,6 +15,9 @@ final class ExtentReader {
     private final long handle;
 
     private int index;
+
+    /** The extent that this reader has verified last. */
+    private int verified = -1;
 
     /** The offset in the body of the first byte of the extent at {@link #index}. */
     private long start;
@@ -28,8 +32,9 @@ final class ExtentReader {
      *
      * @param position below the length of the body
      * @param maxBytes at least 1, and at most the number of bytes from the position on
+     * @return null if they are damaged, as far as that is known
      */
-    ByteBuf read(long position, int maxBytes) {
+    @Nullable ByteBuf read(long position, int maxBytes) {
         if (position < start) {
             index = 0;
             start = 0;
@@ -40,6 +45,12 @@ final class ExtentReader {
             start += length;
             index++;
             length = slab.extentLength(handle, index);
+        }
+        if (index != verified && !slab.isVerified(handle)) {
+            if (!store.verifyExtent(handle, index)) {
+                return null;
+            }
+            verified = index;
         }
         int skip = (int) (position - start);
         int bytes = Math.min(maxBytes, length - skip);

@@ -51,6 +51,11 @@ public final class ObjectWriter {
         return writer.written();
     }
 
+    /** Returns the CRC-32C of the body bytes written so far. */
+    public int checksum() {
+        return writer.checksum();
+    }
+
     /**
      * Writes the readable bytes of a buffer, which remains the caller's. Bytes that were written
      * are consumed; the others are still readable.

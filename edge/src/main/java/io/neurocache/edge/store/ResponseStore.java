@@ -32,6 +32,9 @@ public final class ResponseStore implements AutoCloseable {
     private static final int RECENCY_BUCKETS = 4096;
     private static final int COPY_BUFFER_BYTES = 64 * 1024;
 
+    /** Takes some 50 µs to verify. */
+    private static final int MAX_VERIFIED_AT_LOOKUP_BYTES = 512 << 10;
+
     private final Slab slab;
     private final Pins pins;
     private final Evictor evictor;
@@ -84,6 +87,46 @@ public final class ResponseStore implements AutoCloseable {
     /** Finds an object by key. Returns a handle with a reference or {@link Slab#NONE}. */
     public long acquire(byte[] key) {
         return slab.acquire(key);
+    }
+
+    /**
+     * Finds an object in order to serve it. One from before the start may have been torn by a power
+     * loss, so a small one is verified at its first use. A large one has an intact head, and {@link
+     * ExtentReader} verifies what it reads of it until the {@link Scrubber} has read all.
+     */
+    long acquireIntact(byte[] key) {
+        long handle = slab.acquire(key);
+        if (handle == Slab.NONE
+                || slab.isVerified(handle)
+                || (!slab.isInline(handle)
+                        && slab.bodyLength(handle) > MAX_VERIFIED_AT_LOOKUP_BYTES)
+                || verify(handle)) {
+            return handle;
+        }
+        slab.release(handle);
+        return Slab.NONE;
+    }
+
+    /** Reads a whole object. Returns false if it is damaged; it is then removed and counted. */
+    public boolean verify(long handle) {
+        return countDamage(slab.verify(handle));
+    }
+
+    /** Does the same for the head and one extent. */
+    boolean verifyExtent(long handle, int i) {
+        return countDamage(slab.verifyExtent(handle, i));
+    }
+
+    private boolean countDamage(boolean isIntact) {
+        if (!isIntact) {
+            evictor.counters.corrupted.increment();
+        }
+        return isIntact;
+    }
+
+    /** Returns the CRC-32C that a response's body had when it was first stored. */
+    public int checksum(long handle, StoredHead head) {
+        return head.copyCount() == 0 ? slab.checksum(handle) : head.copies().checksum();
     }
 
     /** Returns whether a referenced object can still be found by its key. */

@@ -23,23 +23,19 @@ public record SelectedResponse(StoredHead head, ByteBuf block, BodyReader body, 
             ResponseStore store, long handle, StoredHead head, Fields request) {
         StoredHead chosen = CompressedCopies.choose(head, request);
         ByteBuf block = store.fieldBlock(handle, chosen);
-        return new SelectedResponse(chosen, block, body(store, handle, chosen));
+        return new SelectedResponse(chosen, block, new StoredBody(store, handle, chosen));
     }
 
     /** Does the same for a published body with a newer head. */
     public static SelectedResponse published(
             ResponseStore store, long handle, StoredHead head, byte[] meta, Fields request) {
         StoredHead chosen = CompressedCopies.choose(head, request);
-        return new SelectedResponse(chosen, block(chosen, meta), body(store, handle, chosen));
+        return new SelectedResponse(
+                chosen, block(chosen, meta), new StoredBody(store, handle, chosen));
     }
 
     private SelectedResponse(StoredHead head, ByteBuf block, StoredBody body) {
         this(head, block, body, body.available());
-    }
-
-    private static StoredBody body(ResponseStore store, long handle, StoredHead head) {
-        long stored = store.slab().bodyLength(handle);
-        return new StoredBody(store, handle, head.bodyOffset(stored), head.bodyLength(stored));
     }
 
     /** Creates one for a response that is still being received. Takes over the reader. */

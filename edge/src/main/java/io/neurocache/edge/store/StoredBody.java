@@ -2,6 +2,7 @@ package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
 import io.neurocache.slab.Slab;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,16 +12,24 @@ import org.jspecify.annotations.Nullable;
 public final class StoredBody implements BodyReader {
     private final ResponseStore store;
     private final long handle;
+    private final StoredHead head;
     private final long offset;
     private final long length;
     private @Nullable ExtentReader reader;
 
-    /** Creates one for a part of the body in the slab. */
-    StoredBody(ResponseStore store, long handle, long offset, long length) {
+    /** Creates one for the part of the body in the slab that a head describes. */
+    StoredBody(ResponseStore store, long handle, StoredHead head) {
+        long stored = store.slab().bodyLength(handle);
         this.store = store;
         this.handle = handle;
-        this.offset = offset;
-        this.length = length;
+        this.head = head;
+        this.offset = head.bodyOffset(stored);
+        this.length = head.bodyLength(stored);
+    }
+
+    @Override
+    public OptionalInt checksum() {
+        return OptionalInt.of(store.checksum(handle, head));
     }
 
     @Override
@@ -34,7 +43,7 @@ public final class StoredBody implements BodyReader {
     }
 
     @Override
-    public ByteBuf read(long position, int maxBytes) {
+    public @Nullable ByteBuf read(long position, int maxBytes) {
         ExtentReader opened = reader;
         if (opened == null) {
             opened = new ExtentReader(store, handle);
@@ -45,10 +54,10 @@ public final class StoredBody implements BodyReader {
 
     @Override
     public @Nullable ByteBuf takeWhole(int maxBytes) {
-        if (length == 0 || length > maxBytes) {
+        Slab slab = store.slab();
+        if (length == 0 || length > maxBytes || !slab.isVerified(handle)) {
             return null;
         }
-        Slab slab = store.slab();
         long start = offset;
         int extent = 0;
         while (start >= slab.extentLength(handle, extent)) {

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * bytes 54-61  identity of the route that fetched it (see Route.identity), 0 for a PUT
  * byte  62     number of tags, at most {@value CacheTag#MAX_TAGS}
  * byte  63     number of compressed copies; {@value #PENDING} if they are still to be made
- * from  64     hash of each tag (see NameHashes.tag), 8 bytes
+ * bytes 64-67  if there are copies, the CRC-32C of the body without them
+ * from  68     hash of each tag (see NameHashes.tag), 8 bytes
  * then         for each copy its coding, length, length of field lines and dictionary, 17 bytes
  * then         field lines, each ended by CR LF; then those of each copy
  * </pre>
@@ -46,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class StoredHead {
     /**
      * 1 had neither index nor tags, 3 no origins, 4 no copies, 5 no dictionaries, 6 took all
-     * lifetimes of a route for public. 2 marks a list of variants.
+     * lifetimes of a route for public, 7 had no checksum. 2 marks a list of variants.
      */
-    private static final byte LAYOUT = 7;
+    private static final byte LAYOUT = 8;
 
     private static final int PENDING = 255;
 
@@ -65,7 +66,8 @@ public final class StoredHead {
     private static final int ROUTE_AT = INDEX_AT + Long.BYTES;
     private static final int TAG_COUNT_AT = ROUTE_AT + Long.BYTES;
     private static final int COPY_COUNT_AT = TAG_COUNT_AT + 1;
-    private static final int TAGS_AT = COPY_COUNT_AT + 1;
+    private static final int CHECKSUM_AT = COPY_COUNT_AT + 1;
+    private static final int TAGS_AT = CHECKSUM_AT + Integer.BYTES;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
 
     /** The index that stands for the response itself. */
@@ -164,7 +166,7 @@ public final class StoredHead {
         meta.put(LAYOUT).put((byte) (provenance.code | cacheStatus)).putShort((short) status);
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity).put((byte) tags.length);
-        meta.put((byte) (copies.isPending() ? PENDING : count));
+        meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
         for (long tag : tags) {
             meta.putLong(tag);
         }
@@ -381,7 +383,7 @@ public final class StoredHead {
         for (int i = 0; i < copyCount(); i++) {
             list.add(new CompressedCopies.Copy(coding(i), copyLength(i), dictionary(i)));
         }
-        return new CompressedCopies(false, list);
+        return new CompressedCopies(false, list, meta.get(INT, CHECKSUM_AT));
     }
 
     /**

@@ -20,6 +20,7 @@ public final class StoredObjects implements AutoCloseable {
     private final Variants variants;
     private final StagedPuts stagedPuts;
     private final PurgeSweeper purgeSweeper;
+    private final Scrubber scrubber;
 
     /**
      * Creates an instance for the objects of a store, which the caller must close.
@@ -33,6 +34,7 @@ public final class StoredObjects implements AutoCloseable {
             EdgeEnvironment environment) {
         this.store = store;
         this.counters = counters;
+        this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
         this.variants = new Variants(store, maxVariants, environment);
         this.stagedPuts = new StagedPuts(store, variants, environment.clock());
         this.purgeSweeper = new PurgeSweeper(store, variants, stagedPuts, counters, environment);
@@ -46,6 +48,10 @@ public final class StoredObjects implements AutoCloseable {
         return counters;
     }
 
+    public Scrubber scrubber() {
+        return scrubber;
+    }
+
     public Variants variants() {
         return variants;
     }
@@ -57,9 +63,10 @@ public final class StoredObjects implements AutoCloseable {
         return stagedPuts;
     }
 
-    /** Starts to free the space of purged objects, in the background. */
+    /** Starts to free the space of purged objects and to verify all, in the background. */
     public void startSweeper(ActivePurges activePurges) {
         purgeSweeper.start(activePurges);
+        scrubber.start();
     }
 
     /**
@@ -111,5 +118,6 @@ public final class StoredObjects implements AutoCloseable {
     @Override
     public void close() {
         purgeSweeper.close();
+        scrubber.close();
     }
 }

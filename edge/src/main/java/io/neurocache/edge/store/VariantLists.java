@@ -28,7 +28,7 @@ final class VariantLists {
 
     /** Finds the response for a request. Returns a handle with a reference or {@link Slab#NONE}. */
     long acquire(byte[] key, long route, Fields request) {
-        long handle = store.acquire(key);
+        long handle = store.acquireIntact(key);
         if (handle == Slab.NONE) {
             return handle;
         }
@@ -45,14 +45,14 @@ final class VariantLists {
         store.slab().release(handle);
         return chosen == null
                 ? Slab.NONE
-                : store.acquire(StoredKey.ofVariant(key, chosen.variantId()));
+                : store.acquireIntact(StoredKey.ofVariant(key, chosen.variantId()));
     }
 
     /** Finds the latest response of a route under a key, whatever request it is for. */
     long acquireAny(byte[] key, long route) {
         for (VariantSet.Variant variant : of(key).variants()) {
             if (variant.isOf(route)) {
-                return store.acquire(StoredKey.ofVariant(key, variant.variantId()));
+                return store.acquireIntact(StoredKey.ofVariant(key, variant.variantId()));
             }
         }
         return acquire(key, route, Fields.EMPTY);

@@ -10,17 +10,22 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import java.nio.ByteBuffer;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener that compares a body with the digest in its head or trailers (RFC 9530 §3), and
- * reports a difference as a failure instead of the end. Confined to the event loop.
+ * A listener that compares a body with the digest in its head or trailers (RFC 9530 §3) and with
+ * the checksum of the peer that sends it, and reports a difference as a failure instead of the end.
+ * Confined to the event loop.
  *
  * <p>The last byte of a body of known length is withheld until then. A client that has received
  * {@code Content-Length} bytes would not notice the failure.
  *
- * <p>Only a complete representation can be verified: a 200 to a GET. Other responses pass
- * unchanged, as do those without a digest, if they do not announce one in their trailers.
+ * <p>Only a complete representation can be compared with a digest: a 200 to a GET. Other responses
+ * pass unchanged, as do those without a digest, if they do not announce one in their trailers.
  */
 public final class DigestVerifier implements OriginListener {
     private final String method;
@@ -35,6 +40,12 @@ public final class DigestVerifier implements OriginListener {
 
     private byte @Nullable [] withheld;
 
+    private final CRC32C crc = new CRC32C();
+    private OptionalInt checksum = OptionalInt.empty();
+
+    /** Null unless the body is from a peer. */
+    private @Nullable LongAdder peerMismatches;
+
     /**
      * Wraps a listener.
      *
@@ -45,6 +56,20 @@ public final class DigestVerifier implements OriginListener {
         this.method = method;
         this.source = source;
         this.listener = listener;
+    }
+
+    /**
+     * Compares the whole body with the first checksum that a peer names, whichever upstreams send
+     * its parts. The first call must precede the head.
+     *
+     * @param named empty if the peer does not know it yet
+     * @param mismatches counts a difference
+     */
+    void expectFromPeer(OptionalInt named, LongAdder mismatches) {
+        peerMismatches = mismatches;
+        if (checksum.isEmpty()) {
+            checksum = named;
+        }
     }
 
     @Override
@@ -65,8 +90,15 @@ public final class DigestVerifier implements OriginListener {
 
     @Override
     public void data(ByteBuf data) {
-        if (compared && data.isReadable()) {
+        if (compared) {
             digest.update(data.nioBuffers());
+        }
+        if (peerMismatches != null) {
+            for (ByteBuffer each : data.nioBuffers()) {
+                crc.update(each);
+            }
+        }
+        if ((compared || peerMismatches != null) && data.isReadable()) {
             remainingBytes -= data.readableBytes();
             if (remainingBytes == 0) {
                 int last = data.writerIndex() - 1;
@@ -83,22 +115,28 @@ public final class DigestVerifier implements OriginListener {
 
     @Override
     public void end(Fields trailers) {
-        if (!compared) {
+        if (peerMismatches != null
+                && checksum.isPresent()
+                && checksum.getAsInt() != (int) crc.getValue()) {
+            peerMismatches.increment();
+            fail("the body does not match its checksum");
+        } else if (compared && differsFromDigest(trailers)) {
+            fail("the body does not match its digest");
+        } else {
+            if (withheld != null) {
+                listener.data(Unpooled.wrappedBuffer(withheld));
+            }
             listener.end(trailers);
-            return;
         }
+    }
+
+    private void fail(String detail) {
+        listener.failed(new OriginFailure(Kind.MALFORMED, source, detail));
+    }
+
+    private boolean differsFromDigest(Fields trailers) {
         ReprDigest actual = digest.finish();
-        ReprDigest trailing = ReprDigest.of(trailers);
-        if (differs(announced, actual) || differs(trailing, actual)) {
-            listener.failed(
-                    new OriginFailure(
-                            Kind.MALFORMED, source, "the body does not match its digest"));
-            return;
-        }
-        if (withheld != null) {
-            listener.data(Unpooled.wrappedBuffer(withheld));
-        }
-        listener.end(trailers);
+        return differs(announced, actual) || differs(ReprDigest.of(trailers), actual);
     }
 
     private static boolean isTrailing(Fields head) {

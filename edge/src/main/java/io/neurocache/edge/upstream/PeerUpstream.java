@@ -1,32 +1,29 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.catalog.ObjectCatalog.Content;
-import io.neurocache.edge.catalog.ObjectCatalog.Known;
 import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
-import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.upstream.PeerSet.Peer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A peer as the upstream of an object.
  *
- * <p>If the cluster knows the object, the response is compared with that. A short body is buffered
- * until it is verified, so that another upstream can replace it and no client sees wrong data. For
- * a longer one, or if the budget is exhausted, the digest is added to the head, and readers verify
- * it at the end.
+ * <p>A short body is buffered until it is compared with the peer's checksum, so that another
+ * upstream can replace it and no client sees wrong data. A longer one, or any if the budget is
+ * exhausted, is compared at its end by {@link DigestVerifier}.
  *
  * <p>Confined to the event loop.
  */
@@ -37,7 +34,6 @@ final class PeerUpstream implements Upstream {
     private final UpstreamCall call;
     private final Peer peer;
     private final RequestHead peerRequest;
-    private final @Nullable Known known;
 
     /** The peer field of the last head; null if the response is not acceptable. */
     private @Nullable PeerResponseInfo accepted;
@@ -46,13 +42,11 @@ final class PeerUpstream implements Upstream {
      * Creates an upstream.
      *
      * @param peerRequest the request to send
-     * @param known what the cluster knows of the object, or null
      */
-    PeerUpstream(UpstreamCall call, Peer peer, RequestHead peerRequest, @Nullable Known known) {
+    PeerUpstream(UpstreamCall call, Peer peer, RequestHead peerRequest) {
         this.call = call;
         this.peer = peer;
         this.peerRequest = peerRequest;
-        this.known = known;
     }
 
     @Override
@@ -72,12 +66,6 @@ final class PeerUpstream implements Upstream {
     @Override
     public boolean accepts(ResponseHead head) {
         return accepted != null;
-    }
-
-    /** Returns the expected content, if the cluster says that this peer has it. */
-    private @Nullable Content expected() {
-        Known object = known;
-        return object != null && object.holders().contains(peer.member()) ? object.content() : null;
     }
 
     /**
@@ -153,7 +141,7 @@ final class PeerUpstream implements Upstream {
         @Override
         public void head(ResponseHead head, long bodyLength) {
             PeerResponseInfo info = PeerResponseInfo.of(head.fields());
-            Content content = expected();
+
             boolean counts =
                     info != null
                             && info.member() == peer.member()
@@ -164,22 +152,20 @@ final class PeerUpstream implements Upstream {
                 return;
             }
             accepted = info;
-            Fields.Builder fields = head.fields().toBuilder().remove(PeerRequestInfo.NAME);
-            boolean isComparable =
-                    content != null
-                            && !info.isFetched()
-                            && head.status() == 200
-                            && content.size() == bodyLength;
-            if (content == null || !isComparable) {
-                passHead(new ResponseHead(head.status(), fields.build()), bodyLength, info);
-            } else if (bodyLength <= MAX_BUFFERED_BYTES
+            ResponseHead passed = new ResponseHead(head.status(), withoutPeerField(head.fields()));
+            if (info.checksum().isPresent()
+                    && head.status() != 206
+                    && bodyLength >= 0
+                    && bodyLength <= MAX_BUFFERED_BYTES
                     && call.selector().bufferBudget().reserve(bodyLength)) {
-                ResponseHead passed = new ResponseHead(200, fields.build());
-                held = new HeldBody(passed, bodyLength, content.digest(), info);
+                held = new HeldBody(passed, bodyLength, info);
             } else {
-                fields.set(ReprDigest.NAME, content.digest().fieldValue());
-                passHead(new ResponseHead(200, fields.build()), bodyLength, info);
+                passHead(passed, bodyLength, info);
             }
+        }
+
+        private static Fields withoutPeerField(Fields fields) {
+            return fields.toBuilder().remove(PeerRequestInfo.NAME).build();
         }
 
         private void passHead(ResponseHead head, long bodyLength, PeerResponseInfo info) {
@@ -201,7 +187,11 @@ final class PeerUpstream implements Upstream {
         public void end(Fields trailers) {
             HeldBody body = take();
             if (body == null) {
-                listener.end(trailers);
+                PeerResponseInfo trailing = PeerResponseInfo.of(trailers);
+                if (accepted != null && trailing != null) {
+                    call.setPeerInfo(trailing);
+                }
+                listener.end(withoutPeerField(trailers));
             } else if (body.isVerified()) {
                 passHead(body.head, body.length, body.info);
                 body.takePieces().forEach(listener::data);
@@ -213,7 +203,7 @@ final class PeerUpstream implements Upstream {
                         new OriginFailure(
                                 OriginFailure.Kind.MALFORMED,
                                 name(),
-                                "the object differs from the one in the catalog"));
+                                "the body does not match its checksum"));
             }
         }
 
@@ -234,16 +224,16 @@ final class PeerUpstream implements Upstream {
     private static final class HeldBody {
         private final ResponseHead head;
         private final long length;
-        private final ReprDigest expected;
+
         private final PeerResponseInfo info;
-        private final BodyDigest digest = new BodyDigest();
+        private final CRC32C crc = new CRC32C();
         private final List<ByteBuf> pieces = new ArrayList<>(2);
         private long bytes;
 
-        HeldBody(ResponseHead head, long length, ReprDigest expected, PeerResponseInfo info) {
+        HeldBody(ResponseHead head, long length, PeerResponseInfo info) {
             this.head = head;
             this.length = length;
-            this.expected = expected;
+
             this.info = info;
         }
 
@@ -255,12 +245,14 @@ final class PeerUpstream implements Upstream {
                 data.release();
                 return;
             }
-            digest.update(data.nioBuffers());
+            for (ByteBuffer each : data.nioBuffers()) {
+                crc.update(each);
+            }
             pieces.add(data);
         }
 
         boolean isVerified() {
-            return bytes == length && digest.finish().equals(expected);
+            return bytes == length && (int) crc.getValue() == info.checksum().getAsInt();
         }
 
         /** Returns the buffers in order; ownership passes. */

@@ -34,7 +34,7 @@ public final class UpstreamCall implements BodylessCall {
     private final UpstreamSelector upstreamSelector;
     private final EventLoop loop;
     private final FetchRequest fetchRequest;
-    private final OriginListener listener;
+    private final DigestVerifier listener;
     private @Nullable OriginCall call;
     private @Nullable PeerResponseInfo peerInfo;
     private boolean isLocated;
@@ -49,7 +49,8 @@ public final class UpstreamCall implements BodylessCall {
         this.upstreamSelector = upstreamSelector;
         this.loop = loop;
         this.fetchRequest = fetchRequest;
-        this.listener = listener;
+        this.listener =
+                new DigestVerifier(fetchRequest.toOrigin().method(), fetchRequest.key(), listener);
     }
 
     /** Returns the peer field of the response; null if it came from the origin. */
@@ -74,6 +75,7 @@ public final class UpstreamCall implements BodylessCall {
         if (peerInfo == null) {
             peerInfo = info;
         }
+        listener.expectFromPeer(info.checksum(), upstreamSelector.counters().peerMismatches);
     }
 
     /** Looks up the object in the catalog, and continues with or without a result. */
@@ -121,11 +123,7 @@ public final class UpstreamCall implements BodylessCall {
         RequestHead toPeers = fetchRequest.toPeers();
         RequestHead request = toPeers == null ? fetchRequest.toOrigin() : toPeers;
         try {
-            OriginCall started =
-                    ResumingCall.start(
-                            sources,
-                            request,
-                            new DigestVerifier(request.method(), fetchRequest.key(), listener));
+            OriginCall started = ResumingCall.start(sources, request, listener);
             call = started;
             if (paused) {
                 started.pause();

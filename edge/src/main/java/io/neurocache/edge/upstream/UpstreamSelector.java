@@ -196,8 +196,7 @@ public final class UpstreamSelector {
                             new PeerUpstream(
                                     call,
                                     peer,
-                                    UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch),
-                                    known)));
+                                    UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch))));
         }
         if (group != null) {
             sources.add(

@@ -250,18 +250,6 @@ class PeersIT {
     }
 
     @Test
-    void aBodyWithAnotherDigestIsFetchedFromTheOrigin() throws Exception {
-        int fetcher = fetcher("site/a");
-        int requester = other(fetcher);
-        edge(fetcher).get("/cache/site/a");
-        directory.holds(fetcher, "site/a", content("v9"));
-        HttpResponse<String> answer = edge(requester).get("/cache/site/a");
-        assertEquals("v1", answer.body());
-        assertEquals(2, origin.requests().size(), "the origin was asked in its place");
-        assertEquals(1, edge(requester).edge().counters().peerMismatches.sum());
-    }
-
-    @Test
     void anUnreachablePeerIsSkipped() throws Exception {
         int fetcher = fetcher("site/a");
         edge(fetcher).close();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,10 +46,10 @@ class PeerFieldsTest {
 
     @Test
     void responseFieldsSurviveARoundTrip() {
-        PeerResponseInfo now = new PeerResponseInfo(1, PeerResponseInfo.NOW, true, false);
-        PeerResponseInfo put = new PeerResponseInfo(3, 0, false, true);
+        PeerResponseInfo now = PeerResponseInfo.relayedBy(1);
+        PeerResponseInfo put = new PeerResponseInfo(3, 0, false, true, OptionalInt.of(-1));
         assertEquals("member=1, fetched", now.fieldValue());
-        assertEquals("member=3, born=0, upload", put.fieldValue());
+        assertEquals("member=3, born=0, upload, crc=4294967295", put.fieldValue());
         assertEquals(now, PeerResponseInfo.of(field(now.fieldValue())));
         assertEquals(put, PeerResponseInfo.of(field(put.fieldValue())));
         assertNull(PeerResponseInfo.of(Fields.EMPTY));

@@ -42,7 +42,7 @@ class StoredHeadTest {
         byte[] meta = encode(0x0102030405060708L, "Cache-Tag", "a, b", "X", "y");
         ByteBuffer bytes = ByteBuffer.wrap(meta);
 
-        assertEquals(7, bytes.get());
+        assertEquals(8, bytes.get());
         assertEquals(0, bytes.get());
         assertEquals(203, bytes.getShort());
         bytes.position(bytes.position() + FRESHNESS_BYTES);
@@ -50,6 +50,7 @@ class StoredHeadTest {
         assertEquals(7, bytes.getLong());
         assertEquals(2, bytes.get());
         assertEquals(0, bytes.get());
+        assertEquals(0, bytes.getInt());
         assertEquals(NameHashes.tag("a"), bytes.getLong());
         assertEquals(NameHashes.tag("b"), bytes.getLong());
         String lines =
@@ -99,7 +100,8 @@ class StoredHeadTest {
                         false,
                         List.of(
                                 new CompressedCopies.Copy(ContentCoding.BROTLI, 20, 0),
-                                new CompressedCopies.Copy(ContentCoding.GZIP, 30, 0)));
+                                new CompressedCopies.Copy(ContentCoding.GZIP, 30, 0)),
+                        7);
         Fields fields = Fields.of("Cache-Tag", "t", "Vary", "accept-encoding");
         StoredHead head = StoredHead.of(StoredHead.of(encode(7, "X", "y")).withCopies(copies));
         assertEquals(Fields.of("X", "y", "Vary", "Accept-Encoding"), head.fields());
@@ -123,9 +125,9 @@ class StoredHeadTest {
         for (int layout = 0; layout < 256; layout++) {
             byte[] other = meta.clone();
             other[0] = (byte) layout;
-            assertEquals(layout == 7, read(other) != null, "layout " + layout);
+            assertEquals(layout == 8, read(other) != null, "layout " + layout);
         }
-        int tagsEnd = 64 + 2 * 8;
+        int tagsEnd = 68 + 2 * 8;
         for (int length = 0; length < tagsEnd; length++) {
             assertNull(read(java.util.Arrays.copyOf(meta, length)), "cut to " + length);
         }

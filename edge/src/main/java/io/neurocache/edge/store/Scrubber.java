@@ -1,0 +1,151 @@
+package io.neurocache.edge.store;
+
+import io.neurocache.edge.environment.Worker;
+import io.neurocache.slab.Slab;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Compares stored objects with their checksums in the background, and removes damaged ones. It
+ * checks one object at a time, at a limited rate, and no request waits for it.
+ *
+ * <p>An object is queued when it is served and its last check is older than the slab's interval.
+ * Besides, a slower walk over the slab queues every object, so that those that nobody requests are
+ * checked, too. Safe from any thread.
+ */
+public final class Scrubber implements AutoCloseable {
+    /** The time between two walks. */
+    static final Duration WALK_PAUSE = Duration.ofSeconds(30);
+
+    /** Walks the largest slab within a day. */
+    static final long WALKED_BYTES_PER_SECOND = 4L << 20;
+
+    static final long CHECKED_BYTES_PER_SECOND = 64L << 20;
+
+    /** Further objects are queued by their next hit. The walk has as many places of its own. */
+    private static final int MAX_WAITING = 1024;
+
+    private static final long STEP_BYTES = 1L << 20;
+
+    /** What a small object costs: a page of the file. */
+    private static final long MIN_OBJECT_BYTES = 4096;
+
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    private final ResponseStore store;
+    private final Slab slab;
+    private final Worker worker;
+
+    // The ids of objects. One that is being checked stays first in the queue.
+    private final Queue<Integer> queue = new ConcurrentLinkedQueue<>();
+    private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    // Confined to the worker. No reference is held between steps, so the object can be evicted.
+    private long checkedSequence;
+    private int nextExtent;
+
+    /** Creates a scrubber that closes the worker. */
+    Scrubber(ResponseStore store, Worker worker) {
+        this.store = store;
+        this.slab = store.slab();
+        this.worker = worker;
+    }
+
+    /** Starts the walks. */
+    void start() {
+        var _ = worker.schedule(() -> walk(1), WALK_PAUSE.toNanos());
+    }
+
+    /** Queues an object that is being served, if its check is due. */
+    public void served(long handle) {
+        if (slab.needsVerification(handle) && waiting.size() < MAX_WAITING) {
+            add(slab.id(handle));
+        }
+    }
+
+    private void add(Integer id) {
+        if (!waiting.contains(id) && waiting.add(id)) {
+            queue.add(id);
+            scheduleCheck(STEP_BYTES);
+        }
+    }
+
+    private void walk(int from) {
+        long[] bytes = {0};
+        int next = from;
+        while (next != 0 && bytes[0] < STEP_BYTES && waiting.size() < 2 * MAX_WAITING) {
+            next =
+                    slab.visit(
+                            next,
+                            1,
+                            handle -> {
+                                bytes[0] += Math.max(MIN_OBJECT_BYTES, slab.bodyLength(handle));
+                                add(slab.id(handle));
+                            });
+        }
+        int position = Math.max(1, next);
+        long nanos = nanosFor(Math.max(STEP_BYTES, bytes[0]), WALKED_BYTES_PER_SECOND);
+        var _ =
+                worker.schedule(
+                        () -> walk(position), next == 0 ? nanos + WALK_PAUSE.toNanos() : nanos);
+    }
+
+    private static long nanosFor(long bytes, long bytesPerSecond) {
+        return bytes * (NANOS_PER_SECOND / bytesPerSecond);
+    }
+
+    private void scheduleCheck(long afterBytes) {
+        if (isScheduled.compareAndSet(false, true)) {
+            var _ = worker.schedule(this::check, nanosFor(afterBytes, CHECKED_BYTES_PER_SECOND));
+        }
+    }
+
+    private void check() {
+        long bytes = 0;
+        try {
+            while (bytes < STEP_BYTES && !queue.isEmpty()) {
+                bytes += Math.max(MIN_OBJECT_BYTES, checkExtent(queue.element()));
+            }
+        } finally {
+            isScheduled.set(false);
+        }
+        if (!queue.isEmpty()) {
+            scheduleCheck(Math.max(STEP_BYTES, bytes));
+        }
+    }
+
+    /** Checks the next extent of the first object in the queue. Returns the number of its bytes. */
+    private int checkExtent(int id) {
+        long handle = slab.acquireById(id);
+        if (handle == Slab.NONE) {
+            waiting.remove(queue.remove());
+            return 0;
+        }
+        try {
+            int extent = slab.sequence(handle) == checkedSequence ? nextExtent : 0;
+            if (!store.verifyExtent(handle, extent)) {
+                waiting.remove(queue.remove());
+                return 0;
+            }
+            checkedSequence = slab.sequence(handle);
+            nextExtent = (extent + 1) % slab.extentCount(handle);
+            if (nextExtent == 0) {
+                slab.markVerified(handle);
+                waiting.remove(queue.remove());
+            }
+            return slab.extentLength(handle, extent);
+        } finally {
+            slab.release(handle);
+        }
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

@@ -1,0 +1,201 @@
+package io.neurocache.edge.cache;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.upstream.PeerSet;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A byte changes in the slab of the edge that has fetched an object. */
+@SuppressWarnings("NullAway.Init") // by start
+class DamagedBodiesIT {
+    private static final String MARK = "the start of the body;";
+    private static final int LARGE = 1 << 20;
+
+    @TempDir Path folder;
+    private final CompletableFuture<Void> rest = new CompletableFuture<>();
+    private volatile String body;
+    private volatile String field = "Content-Type: image/png";
+    private FakeOrigin origin;
+    private EdgeRig holder;
+    private EdgeRig other;
+    private String path;
+
+    @BeforeEach
+    void start() throws Exception {
+        origin = FakeOrigin.start(FakeOrigin.each((_, with) -> respond(with)));
+        holder = startEdge("holder");
+        other = startEdge("other");
+        List<PeerSet.Peer> peers =
+                List.of(
+                        new PeerSet.Peer(1, holder.peerAddress()),
+                        new PeerSet.Peer(2, other.peerAddress()));
+        PeerSet ofHolder = new PeerSet(1, peers);
+        holder.edge().replacePeers(ofHolder);
+        other.edge().replacePeers(new PeerSet(2, peers));
+        path =
+                "/cache/"
+                        + IntStream.range(0, 100)
+                                .mapToObj(i -> "k" + i)
+                                .filter(key -> ofHolder.ahead(key, _ -> true).isEmpty())
+                                .findFirst()
+                                .orElseThrow();
+    }
+
+    private EdgeRig startEdge(String name) throws IOException {
+        Rule rule = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+        return EdgeRig.start(
+                Files.createDirectories(folder.resolve(name)),
+                new Routes(List.of(rule)),
+                Limits.DEFAULTS,
+                16 << 20,
+                edge -> new FakeCluster(edge::apply));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        rest.complete(null);
+        other.close();
+        holder.close();
+        origin.close();
+    }
+
+    private void respond(Conversation with) throws IOException {
+        int half = body.length() / 2;
+        with.send(
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: max-age=600",
+                        field,
+                        "Content-Length: " + body.length(),
+                        "",
+                        body.substring(0, half)));
+        rest.join();
+        with.send(body.substring(half));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Content-Type: image/png",
+                "Vary: Accept-Language",
+                "Content-Type: text/html"
+            })
+    void aShortBodyIsFetchedFromTheOriginInstead(String sent) throws Exception {
+        field = sent;
+        store(2000);
+        damage();
+
+        assertEquals(body, other.get(path).body());
+        assertEquals(1, counters(other).peerMismatches.sum());
+    }
+
+    @Test
+    void aCompressedObjectKeepsItsFirstChecksum() throws Exception {
+        field = "Content-Type: text/html";
+        store(2000);
+
+        assertEquals(body, other.get(path).body());
+        assertEquals(1, origin.requests().size());
+    }
+
+    @Test
+    void aLongBodyIsAbortedAndNotStored() throws Exception {
+        store(LARGE);
+        damage();
+
+        assertThrows(IOException.class, () -> other.get(path));
+        assertEquals(1, counters(other).peerMismatches.sum());
+        assertEquals(0, counters(other).stored.sum());
+    }
+
+    @Test
+    void aBodyThatIsStillArrivingHasItsChecksumInTheTrailers() throws Exception {
+        body = MARK + "a".repeat(LARGE);
+        var first = request(holder);
+        Await.until(() -> counters(holder).bytesFromOrigin.sum() > 100, () -> "no body");
+        damage();
+        var second = request(other);
+        Await.until(() -> counters(holder).bytesToPeers.sum() > 100, () -> "no peer");
+
+        rest.complete(null);
+
+        assertThrows(ExecutionException.class, second::get);
+        assertEquals(200, first.get().statusCode());
+        assertEquals(1, counters(other).peerMismatches.sum());
+        assertEquals(0, counters(other).stored.sum());
+    }
+
+    @Test
+    void aLongBodyThatWasTornBeforeTheStartIsNeverComplete() throws Exception {
+        store(LARGE);
+        holder.close();
+        damage();
+        holder = startEdge("holder");
+
+        assertEquals(-1, holder.ask("GET", "localhost", path).indexOf("Xhe start"));
+        assertEquals(body, holder.get(path).body());
+    }
+
+    private void store(int length) throws Exception {
+        body = MARK + "a".repeat(length);
+        rest.complete(null);
+        assertEquals(body, holder.get(path).body());
+        if (field.contains("text/")) {
+            Await.until(() -> counters(holder).compressed.sum() == 1, () -> "not compressed");
+        }
+    }
+
+    private CompletableFuture<HttpResponse<Void>> request(EdgeRig rig) {
+        return rig.client()
+                .sendAsync(
+                        HttpRequest.newBuilder(rig.uri(path)).build(),
+                        HttpResponse.BodyHandlers.discarding());
+    }
+
+    /** Changes every copy, because freed slots may contain older ones. */
+    private void damage() throws IOException {
+        Path slab = folder.resolve("holder/slab");
+        String all = Files.readString(slab, ISO_8859_1);
+        assertTrue(all.contains(MARK));
+        try (FileChannel file = FileChannel.open(slab, StandardOpenOption.WRITE)) {
+            for (int at = all.indexOf(MARK); at >= 0; at = all.indexOf(MARK, at + 1)) {
+                file.write(ByteBuffer.wrap(new byte[] {'X'}), at);
+            }
+        }
+    }
+
+    private static EdgeCounters counters(EdgeRig rig) {
+        return rig.edge().counters();
+    }
+}

@@ -1,0 +1,190 @@
+package io.neurocache.edge.store;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.eviction.LruPolicy;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabConfig;
+import io.neurocache.slab.WriteResult;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When stored objects are compared with their checksums. */
+@SuppressWarnings("NullAway.Init") // by open
+class ScrubberTest {
+    private static final int LARGE = 12 << 20;
+
+    @TempDir Path folder;
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final EdgeCounters counters = new EdgeCounters();
+    private ResponseStore store;
+    private Slab slab;
+    private Scrubber scrubber;
+
+    @BeforeEach
+    void open() throws IOException {
+        channel.freezeTime();
+        var environment =
+                new LoopEnvironment(
+                        channel.eventLoop(), Instant.ofEpochSecond(1_800_000_000), new Random(0));
+        SlabConfig config =
+                new SlabConfig(
+                        folder.resolve("slab"),
+                        64 << 20,
+                        SlabConfig.DEFAULT_VERIFY_INTERVAL,
+                        environment.clock());
+        store = ResponseStore.open(config, LruPolicy::new, EvictionListener.NONE, counters);
+        slab = store.slab();
+        scrubber = new Scrubber(store, environment.worker("scrub"));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        scrubber.close();
+        assertEquals(0, slab.heldObjects());
+        store.close();
+    }
+
+    @Test
+    void anObjectThatNobodyRequestsIsChecked() throws IOException {
+        put("intact", 100);
+        put("damaged", 100);
+        scrubber.start();
+        pass(Scrubber.WALK_PAUSE.plusSeconds(1));
+        damageEnd("damaged");
+
+        pass(Scrubber.WALK_PAUSE.plusSeconds(1));
+
+        assertTrue(isStored("intact"));
+        assertFalse(isStored("damaged"));
+        assertEquals(1, counters.corrupted.sum());
+    }
+
+    @Test
+    void theWalkHasALimitedRate() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            put("k" + i, LARGE);
+            damageEnd("k" + i);
+        }
+        scrubber.start();
+        Duration each = Duration.ofSeconds(LARGE / Scrubber.WALKED_BYTES_PER_SECOND);
+
+        pass(Scrubber.WALK_PAUSE.plusSeconds(1));
+        assertEquals(1, counters.corrupted.sum());
+        pass(each.multipliedBy(2));
+        assertEquals(3, counters.corrupted.sum());
+    }
+
+    @Test
+    void manyHitsCauseOneCheckInTheBackgroundAtALimitedRate() throws IOException {
+        put("film", LARGE);
+        put("photo", 100);
+        pass(SlabConfig.DEFAULT_VERIFY_INTERVAL.plusSeconds(2));
+        damageEnd("photo");
+
+        for (int i = 0; i < 100; i++) {
+            with("film", scrubber::served);
+        }
+        with("photo", scrubber::served);
+
+        Duration once = Duration.ofMillis(1000L * LARGE / Scrubber.CHECKED_BYTES_PER_SECOND);
+        pass(once.dividedBy(2));
+        with("film", handle -> assertTrue(slab.needsVerification(handle)));
+        pass(once);
+        with("film", handle -> assertFalse(slab.needsVerification(handle)));
+        assertFalse(isStored("photo"));
+    }
+
+    @Test
+    void aSmallObjectThatWasTornBeforeTheStartIsNotFound() throws IOException {
+        put("torn", 300_000);
+        damageEnd("torn");
+        close();
+        open();
+
+        assertEquals(Slab.NONE, store.acquireIntact(bytes("torn")));
+        assertEquals(1, counters.corrupted.sum());
+    }
+
+    @Test
+    void aLargeObjectThatWasTornBeforeTheStartIsReadUpToTheDamage() throws IOException {
+        put("torn", LARGE);
+        damageEnd("torn");
+        close();
+        open();
+
+        long handle = store.acquireIntact(bytes("torn"));
+        ExtentReader reader = new ExtentReader(store, handle);
+        ByteBuf start = reader.read(0, 1000);
+        assertNotNull(start, "a range does not wait for the rest of the object");
+        start.release();
+        assertNull(reader.read(LARGE - 1, 1));
+        slab.release(handle);
+        assertFalse(isStored("torn"));
+    }
+
+    private void put(String key, int length) {
+        ObjectWriter writer = store.writer(bytes(key), new byte[1], length);
+        assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(new byte[length])));
+        slab.release(writer.commit());
+    }
+
+    private void damageEnd(String key) throws IOException {
+        long handle = slab.acquire(bytes(key));
+        int last = slab.extentCount(handle) - 1;
+        long end = slab.extentOffset(handle, last) + slab.extentLength(handle, last);
+        slab.release(handle);
+        try (FileChannel file =
+                FileChannel.open(folder.resolve("slab"), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {1}), end - 1);
+        }
+    }
+
+    private void with(String key, LongConsumer action) {
+        long handle = slab.acquire(bytes(key));
+        action.accept(handle);
+        slab.release(handle);
+    }
+
+    private boolean isStored(String key) {
+        long handle = slab.acquire(bytes(key));
+        if (handle != Slab.NONE) {
+            slab.release(handle);
+        }
+        return handle != Slab.NONE;
+    }
+
+    private void pass(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis++) {
+            channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+            channel.runPendingTasks();
+        }
+    }
+
+    private static byte[] bytes(String key) {
+        return key.getBytes(ISO_8859_1);
+    }
+}
