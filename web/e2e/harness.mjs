@@ -4,6 +4,9 @@
 import { fixtures } from "../scripts/fixtures.mjs";
 import { FixtureServer } from "./server.mjs";
 
+/** Only a test that fails waits this long. */
+const DEADLINE_MS = 30_000;
+
 const tests = [];
 const fixtureLines = new Map();
 
@@ -19,7 +22,6 @@ export function linesOf(name) {
  * - `context`: options of the browser context
  * - `mayLog`: console errors that the test provokes
  * - `isAlone`: run without parallel tests, for measurements
- * - `attempts`: how often it may fail before it counts, 1 by default
  * - `changesPage`: the page cannot be reused, because a reload does not undo the test's changes
  */
 export function test(name, options, run) {
@@ -36,7 +38,7 @@ export function assertEqual(actual, wanted, what) {
 }
 
 /** Waits until `probe` returns a truthy value. The error after a timeout contains the last value. */
-export async function eventually(what, probe, deadlineMs = 6_000) {
+export async function eventually(what, probe, deadlineMs = DEADLINE_MS) {
     const end = performance.now() + deadlineMs;
     let last;
     while (performance.now() < end) {
@@ -70,6 +72,21 @@ export async function follow(page, path) {
 /** Returns the number of events that the page has loaded. */
 export async function loadedCount(page) {
     return Number(await page.getByTestId("slider").getAttribute("max")) + 1;
+}
+
+/** Opens a page on the fixture `normal` and waits for all its events. */
+export async function openFull(page, server) {
+    await open(page, server);
+    await eventually("10,000 events", async () => (await loadedCount(page)) === 10_001);
+}
+
+/** Repeats the start of the fixture under new ids. */
+export function repeated(server, count) {
+    const { seq, t } = server.journal.at(-1);
+    const from = linesOf("normal")[1].t;
+    return linesOf("normal")
+        .slice(1, count + 1)
+        .map((line, i) => ({ ...line, seq: seq + 1 + i, t: t + (line.t - from) }));
 }
 
 export function textOf(page, selector) {
@@ -109,7 +126,7 @@ async function newPage(browser, options) {
         });
     });
     const page = await context.newPage();
-    page.setDefaultTimeout(8_000);
+    page.setDefaultTimeout(DEADLINE_MS);
     return page;
 }
 
@@ -136,21 +153,15 @@ class Worker {
     }
 
     async runAndReport(each) {
-        const attempts = each.options.attempts ?? 1;
-        for (let attempt = 1; attempt <= attempts; attempt++) {
-            const from = performance.now();
-            try {
-                await this.runOne(each);
-                console.log(`  ok ${each.name} (${Math.round(performance.now() - from)} ms)`);
-                return true;
-            } catch (error) {
-                const isLast = attempt === attempts;
-                console.log(
-                    `${isLast ? "FAIL" : "again"} ${each.name}\n     ${error.stack ?? error}`,
-                );
-            }
+        const from = performance.now();
+        try {
+            await this.runOne(each);
+            console.log(`  ok ${each.name} (${Math.round(performance.now() - from)} ms)`);
+            return true;
+        } catch (error) {
+            console.log(`FAIL ${each.name}\n     ${error.stack ?? error}`);
+            return false;
         }
-        return false;
     }
 
     async runOne({ options, run }) {

@@ -1,0 +1,13 @@
+// All browser tests: `npm run e2e [part of a test's name]`.
+
+import "./accessTests.mjs";
+import "./actionTests.mjs";
+import "./explainTests.mjs";
+import "./linkTests.mjs";
+import "./memoryTests.mjs";
+import "./pictureTests.mjs";
+import "./replayTests.mjs";
+import "./safetyTests.mjs";
+import "./stateTests.mjs";
+import "./streamTests.mjs";
+import "./timeTests.mjs";
