@@ -119,7 +119,16 @@
     <test.jvms>1</test.jvms>
     <!-- -Dlint.strictness=-Xdiags:compact shows all warnings of a compilation at once. -->
     <lint.strictness>-Werror</lint.strictness>
-    <test.argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx512m -Dio.netty.leakDetection.level=paranoid</test.argLine>
+    <!-- Netty watches every buffer and knows where it was allocated. -Dleak.records=4 adds where it was last used, at the
+         cost of a stack trace for each access. -->
+    <leak.records>0</leak.records>
+    <test.argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
+    <!-- What a test prints is in target/*-reports/CLASS-output.txt. The console shows only failures. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
+    <failsafe.printSummary>false</failsafe.printSummary>
+    <!-- Classes of integration tests that run at once. -->
+    <integration.classes>3</integration.classes>
   </properties>
 
   <dependencyManagement>
@@ -469,24 +478,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Maven itself may run on an older Java: javac and the tests run on a JDK 25 found in the
-           usual folders (the running one, JAVA_HOME, /usr/lib/jvm, SDKMAN, ...). -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${maven-toolchains.version}</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[${jdk.release},26)</version>
-              <discoverToolchains>true</discoverToolchains>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -523,6 +514,7 @@
             <LC_ALL>C.UTF-8</LC_ALL>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
+          <enableOutErrElements>false</enableOutErrElements>
         </configuration>
       </plugin>
       <plugin>
@@ -543,16 +535,18 @@
             <LC_ALL>C.UTF-8</LC_ALL>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
+          <enableOutErrElements>false</enableOutErrElements>
           <properties>
-            <!-- Tests with sockets and processes wait most of the time: two classes run at once. One that measures time
-                 or memory has @Isolated. -->
+            <!-- Tests with sockets and processes wait most of the time: several classes run at once. One that changes or
+                 measures the whole JVM has @Isolated. The longest ones have @Order, so that they start first. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${integration.classes}
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${integration.classes}
+              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
             </configurationParameters>
           </properties>
         </configuration>
@@ -626,6 +620,20 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
+    <!-- Tests that are chosen with -Dtest print to the console. -->
+    <profile>
+      <id>chosen-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
+        <failsafe.printSummary>true</failsafe.printSummary>
+      </properties>
+    </profile>
     <!-- Everything: also the tests that take long or need a browser, the programs that train models, and those that
          measure. -->
     <profile>
@@ -676,6 +684,34 @@
         </plugins>
       </build>
     </profile>
+    <!-- Maven itself may run on another Java: javac and the tests then run on a JDK 25 found in the usual folders
+         (JAVA_HOME, /usr/lib/jvm, SDKMAN, ...). -->
+    <profile>
+      <id>other-maven-jvm</id>
+      <activation>
+        <jdk>!25</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>${maven-toolchains.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[${jdk.release},26)</version>
+                  <discoverToolchains>true</discoverToolchains>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The formatter needs a recent JVM for Maven itself; ./mvnw always provides it. -->
     <profile>
       <id>format</id>
@@ -690,12 +726,12 @@
             <version>${spotless.version}</version>
             <configuration>
               <java>
+                <!-- It also removes unused imports. -->
                 <googleJavaFormat>
                   <version>${google-java-format.version}</version>
                   <style>AOSP</style>
                   <reflowLongStrings>true</reflowLongStrings>
                 </googleJavaFormat>
-                <removeUnusedImports />
               </java>
               <upToDateChecking>
                 <enabled>true</enabled>

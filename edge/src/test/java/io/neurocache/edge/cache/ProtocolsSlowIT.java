@@ -1,10 +1,12 @@
 package io.neurocache.edge.cache;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As {@link ProtocolsIT}, with a body larger than every window and buffer. */
+@Order(1)
 class ProtocolsSlowIT {
     @Test
     void everyProtocolDeliversALargeBody(@TempDir Path folder) throws Exception {

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,11 +105,10 @@ final class RoutesTest {
 
     @Test
     void limitsTheNumberOfRoutes() {
-        Rule route = Rule.of(Glob.of("**"), ORIGIN);
+        List<Rule> routes = IntStream.range(0, 1001).mapToObj(i -> of(i + "/**")).toList();
 
-        assertThrows(
-                IllegalArgumentException.class, () -> new Routes(Collections.nCopies(1001, route)));
-        assertEquals(1000, new Routes(Collections.nCopies(1000, route)).list().size());
+        assertThrows(IllegalArgumentException.class, () -> new Routes(routes));
+        assertEquals(1000, new Routes(routes.subList(0, 1000)).list().size());
     }
 
     private static Rule forHost(String host) {

@@ -15,10 +15,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Acknowledged writes survive crashes, in a cluster and on a single node. */
+@Order(3)
 class ClusterIT {
     private static final int NODES = 3;
     private static final int WRITES = 100;

@@ -16,12 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs each policy in a daemon that gets more objects than fit into its slab. */
+@Order(2)
 class EvictionSlowIT {
     private static final int OBJECTS = 260;
     private static final int BYTES = 40_000;

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Runs for 20 s as fast as it goes; {@code -Dhostile.seconds=3600 -Dhostile.millis=40} makes it
  * an hour with 40 ms between what each client does, which leaves the machine usable.
  */
+@Order(1)
 class HostileTrafficSlowIT {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("hostile.seconds", 20));
 

@@ -40,10 +40,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Daemons that prefetch objects. Each client has its own address. */
+@Order(2)
 class PredictionSlowIT {
     private static final Pattern PAGE = Pattern.compile("/p(\\d+)\\.html");
     private static final int COLD_PAGES = 20;

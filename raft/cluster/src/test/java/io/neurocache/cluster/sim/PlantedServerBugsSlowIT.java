@@ -7,6 +7,7 @@ import io.neurocache.raft.sim.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * back into the code and must be found. The output is a table in docs/internals/raft-simulation.md.
  */
 @ExtendWith(QuietLogs.class)
+@Order(1)
 class PlantedServerBugsSlowIT {
     private static final int SHOWN = 150;
 
