@@ -24,8 +24,8 @@ final class AddressLoad {
 
     private static final int MAX_CANCELLATIONS = 100;
 
-    /** When the cancellations so far are paid for, by {@link System#nanoTime}. */
-    private final AtomicLong paidNanos = new AtomicLong(System.nanoTime());
+    /** When the cancellations so far are paid for, by {@link LoopPool#nanoTime}. */
+    private final AtomicLong paidNanos = new AtomicLong();
 
     /** The calls of routes with {@code max-requests}. Guarded by itself. */
     private final Slots limited = new Slots();
@@ -36,8 +36,8 @@ final class AddressLoad {
 
     private volatile boolean speaksHttp2;
 
-    /** When the last response head arrived, by {@link System#nanoTime}; at first long ago. */
-    private volatile long respondedNanos = System.nanoTime() - Long.MAX_VALUE / 2;
+    /** When the last response head arrived, by {@link LoopPool#nanoTime}; at first long ago. */
+    private volatile long respondedNanos = Long.MIN_VALUE / 2;
 
     OriginStats stats() {
         return stats;

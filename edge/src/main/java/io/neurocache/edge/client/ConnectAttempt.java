@@ -44,7 +44,7 @@ final class ConnectAttempt {
         this.owner = owner;
         this.address = owner.address();
         this.failoverCall = failoverCall;
-        this.deadlineNanos = System.nanoTime() + failoverCall.connectNanos();
+        this.deadlineNanos = pool.nanoTime() + failoverCall.connectNanos();
     }
 
     void start() {
@@ -79,7 +79,7 @@ final class ConnectAttempt {
 
     private void connect() {
         InetAddress target = candidates.get(tried);
-        long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+        long leftNanos = Math.max(0, deadlineNanos - pool.nanoTime());
         long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
         tried++;
         Connector connector = new Connector();

@@ -202,7 +202,7 @@ final class FailoverCall implements OriginCall {
 
     /** Returns whether the address responds to others, so that it is this request that is slow. */
     private boolean isOriginAlive() {
-        return load != null && load.hasRespondedSince(System.nanoTime() - silenceNanos() / 2);
+        return load != null && load.hasRespondedSince(pool.nanoTime() - silenceNanos() / 2);
     }
 
     boolean isPaused() {
@@ -230,7 +230,7 @@ final class FailoverCall implements OriginCall {
 
     /** Returns whether it has had a connection for some time. */
     boolean hasLasted(long nanos) {
-        return exchange != null && System.nanoTime() - connectedNanos >= nanos;
+        return exchange != null && pool.nanoTime() - connectedNanos >= nanos;
     }
 
     /** Returns whether the origin waits for the client to send or to read. */
@@ -278,7 +278,7 @@ final class FailoverCall implements OriginCall {
                 return;
             }
             load = next;
-            startNanos = System.nanoTime();
+            startNanos = pool.nanoTime();
         }
         ConnectionPool at = pool.at(address, usesHttp2());
         connections = at;
@@ -304,7 +304,7 @@ final class FailoverCall implements OriginCall {
     /** Sends the request on this exchange. */
     void connected(OriginExchange found) {
         exchange = found;
-        connectedNanos = System.nanoTime();
+        connectedNanos = pool.nanoTime();
         if (paused) {
             found.setReading(false);
         }
@@ -340,10 +340,10 @@ final class FailoverCall implements OriginCall {
         stats().succeeded();
         status = response.status();
         if (load != null) {
-            load.responded(System.nanoTime());
+            load.responded(pool.nanoTime());
         }
         if (!isProbe) {
-            stats().responded(System.nanoTime() - startNanos);
+            stats().responded(pool.nanoTime() - startNanos);
         }
         if (listener == null) {
             close();
@@ -596,7 +596,7 @@ final class FailoverCall implements OriginCall {
             return;
         }
         boolean isAtWork = sending && bodyEnded && !hasResponse();
-        if (!isAtWork || load == null || load.takeCancellation(System.nanoTime())) {
+        if (!isAtWork || load == null || load.takeCancellation(pool.nanoTime())) {
             close();
             return;
         }

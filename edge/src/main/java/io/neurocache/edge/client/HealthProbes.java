@@ -63,7 +63,7 @@ final class HealthProbes {
 
     /** Records the use of a group. */
     void used(OriginGroup group) {
-        long now = System.nanoTime();
+        long now = loop.ticker().nanoTime();
         for (OriginAddress address : group.addresses()) {
             Use last = uses.get(address);
             boolean stale =
@@ -77,7 +77,7 @@ final class HealthProbes {
     }
 
     private void probe() {
-        long now = System.nanoTime();
+        long now = loop.ticker().nanoTime();
         uses.forEach((address, use) -> {
             boolean isDown = pool.stats(address).outage() != null;
             Duration within = isDown ? HealthTracker.OUTAGE : rules.probeWhileUsedWithin();

@@ -81,7 +81,7 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     private final Http2FrameCodec codec;
     private final SilenceTimer silence;
     private final Received received = new Received();
-    private final long madeNanos = System.nanoTime();
+    private final long madeNanos;
 
     private int requests;
     private int maxRequests = MAX_REQUESTS;
@@ -99,6 +99,7 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
         this.owner = owner;
         this.channel = channel;
         this.codec = codec;
+        this.madeNanos = channel.eventLoop().ticker().nanoTime();
         this.silence = new SilenceTimer(channel.eventLoop(), this::silent);
     }
 
@@ -163,7 +164,7 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     boolean hasRoom(long maxAgeNanos) {
         return !draining
                 && requests < maxRequests
-                && System.nanoTime() - madeNanos < maxAgeNanos
+                && channel.eventLoop().ticker().nanoTime() - madeNanos < maxAgeNanos
                 && (requests > 0 || ConnectionPool.isEstablished(channel));
     }
 

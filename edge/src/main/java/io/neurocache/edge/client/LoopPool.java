@@ -24,6 +24,11 @@ final class LoopPool {
         return loop;
     }
 
+    /** Returns the time of the loop's timers. It is the same on all loops, and not negative. */
+    long nanoTime() {
+        return loop.ticker().nanoTime();
+    }
+
     OriginPool.Shared shared() {
         return shared;
     }

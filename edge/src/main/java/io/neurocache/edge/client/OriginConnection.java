@@ -63,7 +63,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     private final Channel channel;
     private final ResponseDecoder decoder;
     private final boolean tls;
-    private final long madeNanos = System.nanoTime();
+    private final long madeNanos;
 
     private Phase phase = Phase.IDLE;
     private boolean used;
@@ -100,6 +100,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         this.tls = owner.address().tls();
         this.decoder = new ResponseDecoder(this, owner.limits().maxHeadBytes());
         this.body = new RequestBodyWriter(channel, 0);
+        this.madeNanos = channel.eventLoop().ticker().nanoTime();
         this.silence = new SilenceTimer(channel.eventLoop(), this::silent);
     }
 
@@ -138,7 +139,10 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
      */
     boolean isUsable() {
         boolean isLogin = reservation != null && !isReservedFor(FailoverCall.WITH_BODY);
-        boolean isOld = !isLogin && System.nanoTime() - madeNanos >= owner.maxAgeNanos();
+        boolean isOld =
+                !isLogin
+                        && channel.eventLoop().ticker().nanoTime() - madeNanos
+                                >= owner.maxAgeNanos();
         return phase == Phase.IDLE && !isOld && ConnectionPool.isEstablished(channel);
     }
 

@@ -56,7 +56,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             EventLoopGroup group,
             ChannelFactory<? extends Channel> sockets,
             OriginOptions options) {
-        HealthTracker health = new HealthTracker(options.health(), System::nanoTime);
+        HealthTracker health = new HealthTracker(options.health(), group.ticker()::nanoTime);
         shared =
                 new Shared(
                         options,

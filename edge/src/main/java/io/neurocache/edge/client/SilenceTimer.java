@@ -37,7 +37,7 @@ final class SilenceTimer {
     }
 
     void progressed() {
-        progressNanos = System.nanoTime();
+        progressNanos = loop.ticker().nanoTime();
     }
 
     void stop() {
@@ -52,12 +52,12 @@ final class SilenceTimer {
     }
 
     private void check() {
-        long silentNanos = System.nanoTime() - progressNanos;
+        long silentNanos = loop.ticker().nanoTime() - progressNanos;
         if (silentNanos >= periodNanos) {
             listener.silent(silentNanos);
         }
         if (timer != null) {
-            long leftNanos = progressNanos + periodNanos - System.nanoTime();
+            long leftNanos = progressNanos + periodNanos - loop.ticker().nanoTime();
             schedule(leftNanos > 0 ? leftNanos : periodNanos);
         }
     }

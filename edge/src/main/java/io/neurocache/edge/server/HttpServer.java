@@ -59,7 +59,7 @@ public final class HttpServer implements AutoCloseable {
             throws IOException {
         this.options = options;
         this.threads = threads;
-        this.serverContext = new ServerContext(options, threads, handler, counters, memory);
+        this.serverContext = new ServerContext(options, threads.group(), handler, counters, memory);
         try {
             if (options.certificates() != null) {
                 serverContext.replaceTls(
@@ -89,7 +89,7 @@ public final class HttpServer implements AutoCloseable {
         var counters = new ServerCounters();
         var memory =
                 new MemoryBudget(
-                        options.limits(), threads, counters, MemoryBudget.socketsPerSide());
+                        options.limits(), threads.group(), counters, MemoryBudget.socketsPerSide());
         return new HttpServer(options, threads, handler, counters, memory);
     }
 

@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.http.Fields;
@@ -14,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,15 +65,16 @@ public final class MemoryBudget {
     private final Budget quicBytes;
     private final QuicMemory quicMemory;
 
-    MemoryBudget(ServerLimits limits, IoThreads threads, ServerCounters counters, long maxRelays) {
+    MemoryBudget(
+            ServerLimits limits, EventLoopGroup group, ServerCounters counters, long maxRelays) {
         capacityBytes = limits.memoryBytes();
-        quicLoop = threads.group().next();
+        quicLoop = group.next();
         quicBytes = new Budget(capacityBytes - tcpBytes(capacityBytes));
         quicMemory =
                 new QuicMemory(
                         quicBytes.available(), () -> NativeHeap.usedBytes() - usedTcpBytes());
-        int count = threads.count();
-        for (EventExecutor executor : threads.group()) {
+        int count = (int) StreamSupport.stream(group.spliterator(), false).count();
+        for (EventExecutor executor : group) {
             var bytes = new Budget(tcpBytes(capacityBytes) / count);
             var connections = new Budget(Math.max(1, limits.connections() / count));
             var relays = new Budget(Math.max(1, maxRelays / count));

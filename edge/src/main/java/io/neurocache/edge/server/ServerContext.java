@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.edge.exchange.ExchangeHandler;
@@ -37,7 +38,7 @@ final class ServerContext {
 
     ServerContext(
             ServerOptions options,
-            IoThreads threads,
+            EventLoopGroup loops,
             ExchangeHandler handler,
             ServerCounters counters,
             MemoryBudget memory) {
@@ -48,7 +49,7 @@ final class ServerContext {
         this.timeouts = options.timeouts();
         this.handler = handler;
         long period = timeouts.sweepPeriod().toNanos();
-        for (EventExecutor loop : threads.group()) {
+        for (EventExecutor loop : loops) {
             DeadlineSweeper deadlineSweeper = new DeadlineSweeper();
             sweepers.put(loop, deadlineSweeper);
             ticks.add(
