@@ -3,6 +3,8 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http3Clients;
@@ -23,6 +25,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +93,17 @@ class ProtocolsIT {
             assertEquals(expected, hash(http3, secure, HttpClient.Version.HTTP_2), "h3, warm");
             // One for http and one for https, which are two sites.
             assertEquals(2, origin.requests().size(), () -> String.valueOf(origin.requests()));
+        }
+    }
+
+    @Test
+    void aRequestLoopIsDetected() throws Exception {
+        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+            rig.edge()
+                    .replaceRoutes(
+                            EdgeRig.routes(new OriginAddress(false, "127.0.0.1", rig.port())));
+
+            assertEquals(508, rig.get("/a").statusCode());
         }
     }
 

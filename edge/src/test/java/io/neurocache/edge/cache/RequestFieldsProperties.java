@@ -3,8 +3,8 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -68,12 +68,12 @@ class RequestFieldsProperties {
     private static final AtomicInteger NEXT = new AtomicInteger();
 
     private static final FakeOrigin ORIGIN =
-            FakeOrigin.start(FakeOrigin.each((request, with) -> with.send(answer(request))));
-    private static final EdgeRig RIG = edge();
+            FakeOrigin.inMemory(FakeOrigin.each((request, with) -> with.send(answer(request))));
+    private static final VirtualEdge RIG = edge();
 
-    private static EdgeRig edge() {
+    private static VirtualEdge edge() {
         try {
-            return EdgeRig.start(Files.createTempDirectory("request-fields"), ORIGIN);
+            return VirtualEdge.start(Files.createTempDirectory("request-fields"), ORIGIN);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

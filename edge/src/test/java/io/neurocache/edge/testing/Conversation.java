@@ -8,8 +8,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +125,22 @@ public final class Conversation {
         while (in.read(dropped) >= 0) {
             // Only the end is of interest.
         }
+    }
+
+    /** Waits until the test opens a latch. */
+    public void await(CountDownLatch latch) throws InterruptedException {
+        boolean isOpen =
+                socket instanceof MemoryChannel.FarEnd inMemory
+                        ? inMemory.time().until(() -> latch.getCount() == 0, latch::toString)
+                        : latch.await(20, TimeUnit.SECONDS);
+        if (!isOpen) {
+            throw new AssertionError("the test did not release the origin");
+        }
+    }
+
+    /** Lets time pass, which must be virtual. */
+    public void pause(Duration duration) {
+        ((MemoryChannel.FarEnd) socket).time().pass(duration);
     }
 
     /** Resets the TCP connection. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
+import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.catalog.ObjectCatalog;
@@ -49,10 +50,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/** An edge on a free port with a slab in a test's folder, and a client for it. */
+/**
+ * An edge on a free port with a slab in a test's folder, and a client for it. It is for protocols,
+ * TLS and peers: tests of caching use {@link VirtualEdge}.
+ */
 public final class EdgeRig implements AutoCloseable {
     public static final long SLAB_BYTES = 64L << 20;
-    private static final ServerCertificate CERTIFICATE = certificate();
+    static final ServerCertificate CERTIFICATE = certificate();
 
     /** The token of the edge. */
     public static final String TOKEN = "a-token-for-the-tests-0123";
@@ -143,13 +147,7 @@ public final class EdgeRig implements AutoCloseable {
             Function<Cluster, ObjectCatalog> directoryOf,
             Function<ObjectWords, EvictionPolicy> policy)
             throws IOException {
-        EdgeConfig config =
-                new EdgeConfig(
-                        HostPort.parse("127.0.0.1:0"),
-                        new CertificateSource.Development(folder),
-                        AccessToken.of(TOKEN),
-                        folder,
-                        limits);
+        EdgeConfig config = config(folder, limits);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), slabBytes);
         AtomicReference<Edge> opened = new AtomicReference<>();
         Cluster cluster = clusterOf.apply((index, purge) -> opened.get().apply(index, purge));
@@ -167,11 +165,20 @@ public final class EdgeRig implements AutoCloseable {
         return new EdgeRig(edge, cluster);
     }
 
+    static EdgeConfig config(Path folder, Limits limits) {
+        return new EdgeConfig(
+                HostPort.parse("127.0.0.1:0"),
+                new CertificateSource.Development(folder),
+                AccessToken.of(TOKEN),
+                folder,
+                limits);
+    }
+
     public static Routes routes(OriginAddress... origins) {
         return new Routes(List.of(Rule.of(Glob.of("**"), List.of(origins))));
     }
 
-    private static ExchangeHandler noOperations() {
+    static ExchangeHandler noOperations() {
         return exchange ->
                 exchange.respond(
                         new ResponseHead(404, Fields.of("Content-Length", "0")),
@@ -209,6 +216,10 @@ public final class EdgeRig implements AutoCloseable {
      * @param routeIdentity that of its route
      */
     public String expectPeer(long routeIdentity) {
+        return expectPeer(edge, routeIdentity);
+    }
+
+    static String expectPeer(EdgeCore edge, long routeIdentity) {
         PeerKey key = CERTIFICATE.peerKey();
         edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint())));
         return PeerRequestInfo.NAME
@@ -256,17 +267,21 @@ public final class EdgeRig implements AutoCloseable {
      */
     public String ask(String method, String host, String target, String... fields)
             throws IOException {
-        List<String> lines = new ArrayList<>(List.of(method + " " + target + " HTTP/1.1"));
-        lines.add("Host: " + host);
-        lines.addAll(List.of(fields));
-        lines.add("Connection: close");
-        String head = String.join("\r\n", lines) + "\r\n\r\n";
+        String head = head(method, host, target, List.of(fields));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
             byte[] response = socket.getInputStream().readAllBytes();
             return new String(response, StandardCharsets.ISO_8859_1);
         }
+    }
+
+    static String head(String method, String host, String target, List<String> fields) {
+        List<String> lines = new ArrayList<>(List.of(method + " " + target + " HTTP/1.1"));
+        lines.add("Host: " + host);
+        lines.addAll(fields);
+        lines.add("Connection: close");
+        return String.join("\r\n", lines) + "\r\n\r\n";
     }
 
     public HttpClient client() {

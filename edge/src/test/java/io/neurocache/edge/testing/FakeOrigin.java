@@ -11,12 +11,14 @@ import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP/1.1 origin on a loopback port that runs a script, even if it violates the protocol. Safe
@@ -41,7 +43,13 @@ public final class FakeOrigin implements AutoCloseable {
     private static final int BACKLOG = 4096;
     private static final int MAX_REQUESTS = 100_000;
 
-    private final ServerSocket server;
+    /** The origins without a socket, by port. */
+    private static final Map<Integer, FakeOrigin> IN_MEMORY = new ConcurrentHashMap<>();
+
+    private static final AtomicInteger LAST_PORT_IN_MEMORY = new AtomicInteger();
+
+    private final @Nullable ServerSocket server;
+    private final int port;
     private final Script script;
     private final boolean tls;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -49,10 +57,32 @@ public final class FakeOrigin implements AutoCloseable {
     private final Deque<Conversation.Request> requests = new ArrayDeque<>();
     private final List<Throwable> mistakes = new CopyOnWriteArrayList<>();
 
-    private FakeOrigin(ServerSocket server, Script script, boolean tls) {
+    private FakeOrigin(@Nullable ServerSocket server, int port, Script script, boolean tls) {
         this.server = server;
+        this.port = port;
         this.script = script;
         this.tls = tls;
+    }
+
+    /** Creates an origin that only a {@link VirtualEdge} can reach. */
+    public static FakeOrigin inMemory(Script script) {
+        int port = 1024 + LAST_PORT_IN_MEMORY.incrementAndGet();
+        FakeOrigin origin = new FakeOrigin(null, port, script, false);
+        IN_MEMORY.put(port, origin);
+        return origin;
+    }
+
+    /**
+     * Passes a connection to the origin in memory that has a port. Returns whether there is one.
+     */
+    static boolean connect(int port, Socket socket, VirtualTime time) {
+        FakeOrigin origin = IN_MEMORY.get(port);
+        if (origin != null) {
+            origin.connections.incrementAndGet();
+            origin.open.add(socket);
+            time.start(() -> origin.serve(socket));
+        }
+        return origin != null;
     }
 
     /** Starts an origin on a free port of 127.0.0.1. */
@@ -120,8 +150,8 @@ public final class FakeOrigin implements AutoCloseable {
     private static FakeOrigin start(ServerSocket server, int port, Script script, boolean tls)
             throws IOException {
         server.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), BACKLOG);
-        FakeOrigin origin = new FakeOrigin(server, script, tls);
-        Thread.ofVirtual().name("fake-origin").start(origin::accept);
+        FakeOrigin origin = new FakeOrigin(server, server.getLocalPort(), script, tls);
+        Thread.ofVirtual().name("fake-origin").start(() -> origin.accept(server));
         return origin;
     }
 
@@ -132,7 +162,7 @@ public final class FakeOrigin implements AutoCloseable {
 
     /** Returns its address with another name of the loopback address. */
     public OriginAddress address(String host) {
-        return new OriginAddress(tls, host, server.getLocalPort());
+        return new OriginAddress(tls, host, port);
     }
 
     /** The connections accepted so far. */
@@ -168,7 +198,11 @@ public final class FakeOrigin implements AutoCloseable {
     @Override
     public void close() {
         try {
-            server.close();
+            if (server == null) {
+                IN_MEMORY.remove(port);
+            } else {
+                server.close();
+            }
             for (Socket socket : open) {
                 socket.close();
             }
@@ -180,7 +214,7 @@ public final class FakeOrigin implements AutoCloseable {
         }
     }
 
-    private void accept() {
+    private void accept(ServerSocket server) {
         while (!server.isClosed()) {
             try {
                 Socket socket = server.accept();

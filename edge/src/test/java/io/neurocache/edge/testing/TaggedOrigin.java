@@ -2,8 +2,8 @@ package io.neurocache.edge.testing;
 
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * An origin that sends the next number as the body of each 200, with the tag {@code t}, fresh for a
@@ -18,12 +18,17 @@ public final class TaggedOrigin implements AutoCloseable {
     private volatile String fields = "";
     private volatile String confirmedTag = "t";
 
-    private TaggedOrigin() throws IOException {
-        origin = FakeOrigin.start(FakeOrigin.each(this::answer));
+    private TaggedOrigin(Function<FakeOrigin.Script, FakeOrigin> starter) {
+        origin = starter.apply(FakeOrigin.each(this::answer));
     }
 
-    public static TaggedOrigin start() throws IOException {
-        return new TaggedOrigin();
+    public static TaggedOrigin start() {
+        return new TaggedOrigin(FakeOrigin::start);
+    }
+
+    /** Creates one for a {@link VirtualEdge}. */
+    public static TaggedOrigin inMemory() {
+        return new TaggedOrigin(FakeOrigin::inMemory);
     }
 
     public FakeOrigin origin() {
@@ -66,7 +71,7 @@ public final class TaggedOrigin implements AutoCloseable {
         CountDownLatch held = hold;
         boolean validates = confirms && request.field("If-None-Match") != null;
         if (validates) {
-            await(held);
+            with.await(held);
         }
         if (fails) {
             with.send("HTTP/1.1 503 Oh\r\nContent-Length: 0\r\n\r\n");
@@ -83,14 +88,8 @@ public final class TaggedOrigin implements AutoCloseable {
                             + "Content-Length: 4\r\n\r\n";
             String body = "v" + String.format("%03d", served.incrementAndGet());
             with.send(head + body.substring(0, 2));
-            await(held);
+            with.await(held);
             with.send(body.substring(2));
-        }
-    }
-
-    private static void await(CountDownLatch latch) throws InterruptedException {
-        if (!latch.await(20, TimeUnit.SECONDS)) {
-            throw new AssertionError("the test did not release the origin");
         }
     }
 

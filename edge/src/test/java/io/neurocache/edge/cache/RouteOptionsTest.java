@@ -20,8 +20,8 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the rules of a route change for clients and origins. */
-class RouteOptionsIT {
+class RouteOptionsTest {
     private static final KeyNormalizer IGNORING =
             new KeyNormalizer(List.of(Parameters.parse("utm_*")), true, "");
 
@@ -47,7 +47,7 @@ class RouteOptionsIT {
 
     /** Responds with the target of the request, so that tests see what selected a response. */
     private static FakeOrigin origin() {
-        return FakeOrigin.start(
+        return FakeOrigin.inMemory(
                 FakeOrigin.each((request, with) -> {
                     String body = request.field("Host") + request.target();
                     with.send(
@@ -74,8 +74,8 @@ class RouteOptionsIT {
     void ignoredParametersNeitherSplitTheCacheNorReachTheOriginOfASharedResponse()
             throws Exception {
         try (FakeOrigin origin = origin();
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(List.of(route(origin, Conditions.NONE, IGNORING))))) {
             assertEquals(
@@ -89,8 +89,8 @@ class RouteOptionsIT {
     @Test
     void aPurgeOfAnySpellingPurgesTheStoredPage() throws Exception {
         try (FakeOrigin origin = origin();
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(List.of(route(origin, Conditions.NONE, IGNORING))))) {
             rig.ask("GET", "a", "/p?a=1");
@@ -118,7 +118,7 @@ class RouteOptionsIT {
                             new HostMap<>(Map.of("a.example", site, "www.a.example", site)),
                             List.of(),
                             List.of());
-            try (EdgeRig rig = EdgeRig.start(folder, routes)) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, routes)) {
                 assertEquals("a.example/p", body(rig.ask("GET", "www.a.example", "/p")));
                 assertEquals("a.example/p", body(rig.ask("GET", "a.example", "/p")));
                 assertEquals(1, origin.requests().size());
@@ -138,12 +138,12 @@ class RouteOptionsIT {
         Conditions beta = Conditions.of(NamedPattern.Place.COOKIE, "beta");
         try (FakeOrigin origin = origin();
                 FakeOrigin next =
-                        FakeOrigin.start(
+                        FakeOrigin.inMemory(
                                 FakeOrigin.always(
                                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n"
                                                 + "Content-Length: 4\r\n\r\nnext"));
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(
                                         List.of(
@@ -189,9 +189,9 @@ class RouteOptionsIT {
                 });
         Map<String, String> changes =
                 Map.of("Server", "", "X-Powered-By", "", "Cache-Control", "no-cache");
-        try (FakeOrigin origin = FakeOrigin.start(script)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Rule route = route(origin).with(RouteKey.HEADERS, changes);
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 List<String> responses =
                         List.of(
                                 rig.ask("GET", "a", "/p"),
@@ -209,7 +209,7 @@ class RouteOptionsIT {
                 assertTrue(responses.get(1).contains("X-Server: a\r\n"), responses.get(1));
                 assertEquals(
                         List.of(200, 200, 304, 200, 502),
-                        responses.stream().map(RouteOptionsIT::status).toList());
+                        responses.stream().map(RouteOptionsTest::status).toList());
             }
         }
     }
@@ -221,9 +221,9 @@ class RouteOptionsIT {
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nVary: Cookie\r\n"
                                 + "Content-Length: 0\r\n\r\n");
         Map<String, String> changes = Map.of("Cookie", "", "Authorization", "Basic b3JpZ2lu");
-        try (FakeOrigin origin = FakeOrigin.start(script)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, changes);
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 rig.ask("GET", "a", "/p", "Cookie: _ga=1", "Authorization: Basic eA==");
                 rig.ask("GET", "a", "/p", "Cookie: _ga=2");
                 assertEquals(1, origin.requests().size());
@@ -237,7 +237,7 @@ class RouteOptionsIT {
     void aSharedRequestHasNoLookAlikeOfAFieldThatTheRouteSets() throws Exception {
         try (FakeOrigin origin = origin()) {
             Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Map.of("X_Tenant", "a"));
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 rig.ask("GET", "a", "/p", "X-Tenant: b");
                 assertEquals("a", origin.requests().getFirst().field("X_Tenant"));
                 assertNull(origin.requests().getFirst().field("X-Tenant"));
@@ -258,7 +258,7 @@ class RouteOptionsIT {
         };
         try (FakeOrigin origin = origin()) {
             Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, changes);
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 rig.ask("POST", "a", "/p", sent);
                 rig.ask("GET", "a", "/p", sent);
             }
@@ -282,7 +282,7 @@ class RouteOptionsIT {
             Rule route =
                     Rule.of(path, List.of(origin.address()))
                             .with(RouteKey.REWRITE, UrlChange.of(path, "/v2/**"));
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 assertEquals("a/v2/x/y?z=1", body(rig.ask("GET", "a", "/api/x/y?z=1")));
                 assertEquals("a/v2/x", body(rig.ask("POST", "a", "/api/x")));
                 rig.send("POST", "/purge", "{\"keys\":[\"https://a/api/x/y?z=1\"]}");
@@ -299,7 +299,7 @@ class RouteOptionsIT {
             Rule route =
                     new Rule(Glob.of("old/**"), Conditions.NONE, Rule.Source.NONE)
                             .with(RouteKey.REDIRECT, redirect);
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 String response = rig.ask("GET", "a", "/old/x?y=1");
                 assertEquals(301, status(response));
                 assertTrue(response.contains("Location: http://a/x?y=1\r\n"), response);
@@ -323,8 +323,8 @@ class RouteOptionsIT {
                         rule -> rule.with(RouteKey.ALLOW, others),
                         rule -> rule.with(RouteKey.ALLOW, here).with(RouteKey.DENY, here))) {
             try (FakeOrigin origin = origin();
-                    EdgeRig rig =
-                            EdgeRig.start(
+                    VirtualEdge rig =
+                            VirtualEdge.start(
                                     Files.createTempDirectory(folder, "edge"),
                                     new Routes(List.of(access.apply(route(origin)))))) {
                 String peer = "NeuroCache-Peer: member=2, ordered=0, origins=1";
@@ -361,8 +361,9 @@ class RouteOptionsIT {
             Rule restricted =
                     Rule.of(Glob.of("private/**"), List.of(origin.address()))
                             .with(RouteKey.ALLOW, others);
-            try (EdgeRig rig =
-                    EdgeRig.start(folder, new Routes(List.of(images, restricted, route(origin))))) {
+            try (VirtualEdge rig =
+                    VirtualEdge.start(
+                            folder, new Routes(List.of(images, restricted, route(origin))))) {
                 assertEquals(expected, status(rig.ask("GET", "a", target)));
             }
         }
@@ -373,8 +374,9 @@ class RouteOptionsIT {
         String hash = Crypt.crypt("open: sésame", "$6$rounds=1000$salt");
         UnaryOperator<Rule> access = rule -> rule.with(RouteKey.BASIC_AUTH, Map.of("ali", hash));
         try (FakeOrigin origin = origin();
-                EdgeRig rig =
-                        EdgeRig.start(folder, new Routes(List.of(access.apply(route(origin)))))) {
+                VirtualEdge rig =
+                        VirtualEdge.start(
+                                folder, new Routes(List.of(access.apply(route(origin)))))) {
             String right = basic("ali:open: sésame");
             assertEquals("a/p", body(rig.ask("GET", "a", "/p", right)));
             assertTrue(rig.ask("GET", "a", "/p", right).contains("NeuroCache; hit"));
@@ -409,7 +411,7 @@ class RouteOptionsIT {
                     route(origin)
                             .with(RouteKey.BASIC_AUTH, Map.of("ali", hash, "bo", hash))
                             .with(RouteKey.RATE_LIMIT, new RateLimit(4, hour, 2));
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(admin, site)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(admin, site)))) {
                 assertEquals(200, status(rig.ask("GET", "a", "/p", basic("bo:word"))));
                 assertEquals(401, status(rig.ask("GET", "a", "/private/p", basic("bo:word"))));
                 assertEquals(401, status(rig.ask("GET", "a", "/private/p", basic("cem:word"))));
@@ -429,8 +431,9 @@ class RouteOptionsIT {
         RateLimit limit = new RateLimit(2, Duration.ofHours(1), 1);
         UnaryOperator<Rule> access = rule -> rule.with(RouteKey.RATE_LIMIT, limit);
         try (FakeOrigin origin = origin();
-                EdgeRig rig =
-                        EdgeRig.start(folder, new Routes(List.of(access.apply(route(origin)))))) {
+                VirtualEdge rig =
+                        VirtualEdge.start(
+                                folder, new Routes(List.of(access.apply(route(origin)))))) {
             assertEquals(200, status(rig.ask("GET", "a", "/p")));
             assertEquals(200, status(rig.ask("GET", "a", "/p")));
             String response = rig.ask("GET", "a", "/p");
@@ -463,9 +466,9 @@ class RouteOptionsIT {
                 FakeOrigin.always(
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                 + "X-Magento-Tags: cat_p_1,cat_p_2\r\nContent-Length: 0\r\n\r\n");
-        try (FakeOrigin origin = FakeOrigin.start(script)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
-            try (EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(plain)))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(plain)))) {
                 rig.ask("GET", "a", "/p");
                 String token = "Authorization: Bearer a-token-for-the-tests-0123";
                 String response = rig.ask("BAN", "a", "/", field, token);

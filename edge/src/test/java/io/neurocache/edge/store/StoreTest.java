@@ -7,6 +7,7 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.RandomAccessFile;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -15,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Objects that are PUT, evicted, corrupted and found after a restart. */
-class StoreIT {
+class StoreTest {
     @TempDir Path folder;
 
     @Test
     void anObjectCanBePutReplacedReadAndDeleted() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
             assertEquals(201, put(rig, "first"));
             assertEquals(204, put(rig, "second"));
             HttpResponse<String> read = rig.get("/cache/k");
@@ -35,13 +36,13 @@ class StoreIT {
         }
     }
 
-    private static int put(EdgeRig rig, String body) throws Exception {
+    private static int put(VirtualEdge rig, String body) throws Exception {
         return rig.send("PUT", "/cache/k", body, "Content-Type", "text/x-own").statusCode();
     }
 
     @Test
     void theContentTypeDefaultsToThatOfTheKeysExtension() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
             String[] fromCurl = {"Content-Type", "application/x-www-form-urlencoded"};
             rig.send("PUT", "/cache/app.js", "x", fromCurl);
             rig.send("PUT", "/cache/v2.1/Photo.JPG?size=1", "x");
@@ -55,13 +56,13 @@ class StoreIT {
         }
     }
 
-    private static String type(EdgeRig rig, String path) throws Exception {
+    private static String type(VirtualEdge rig, String path) throws Exception {
         return rig.get(path).headers().firstValue("Content-Type").orElse("");
     }
 
     @Test
     void crossOriginRequestsCannotWrite() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
             String[] proxied = {"X-Forwarded-For", "192.0.2.1"};
             assertEquals(401, rig.send("PUT", "/cache/k", "x", proxied).statusCode());
             assertEquals(401, rig.send("DELETE", "/cache/k", "", proxied).statusCode());
@@ -75,7 +76,7 @@ class StoreIT {
 
     @Test
     void aTooLargePutIsRejectedAndTheOldObjectStays() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE, Limits.DEFAULTS, 8L << 20)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE, Limits.DEFAULTS, 8L << 20)) {
             assertEquals(201, put(rig, "small"));
             assertEquals(413, put(rig, "x".repeat(3 << 20)));
             assertEquals("small", rig.get("/cache/k").body());
@@ -85,17 +86,17 @@ class StoreIT {
     @Test
     void objectsSurviveARestart() throws Exception {
         try (FakeOrigin origin =
-                FakeOrigin.start(
+                FakeOrigin.inMemory(
                         FakeOrigin.always(
                                 "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n"
                                         + "Content-Length: 5\r\n\r\nhello"))) {
             String key;
-            try (EdgeRig rig = EdgeRig.start(folder, origin)) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, origin)) {
                 rig.get("/cache/a");
                 key = "/cache/put";
                 rig.send("PUT", key, "mine");
             }
-            try (EdgeRig rig = EdgeRig.start(folder, origin)) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, origin)) {
                 assertEquals(2, rig.edge().recovery().objects());
                 assertEquals("hello", rig.get("/cache/a").body());
                 assertEquals("mine", rig.get(key).body());
@@ -108,18 +109,18 @@ class StoreIT {
     void aCorruptedObjectIsAMiss() throws Exception {
         String body = "The needle is here: " + "n".repeat(2000);
         try (FakeOrigin origin =
-                FakeOrigin.start(
+                FakeOrigin.inMemory(
                         FakeOrigin.always(
                                 "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n"
                                         + "Content-Length: "
                                         + body.length()
                                         + "\r\n\r\n"
                                         + body))) {
-            try (EdgeRig rig = EdgeRig.start(folder, origin)) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, origin)) {
                 rig.get("/cache/a-key");
             }
             flipAfter("The needle is");
-            try (EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, EdgeRig.routes(origin.address()))) {
                 assertEquals(body, rig.get("/cache/a-key").body());
                 assertEquals(1, rig.edge().counters().corrupted.sum());
                 assertEquals(2, origin.requests().size());
@@ -142,7 +143,7 @@ class StoreIT {
 
     @Test
     void aFullSlabEvictsTheLeastRecentlyUsedObject() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE, Limits.DEFAULTS, 8L << 20)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE, Limits.DEFAULTS, 8L << 20)) {
             String body = "x".repeat(100_000);
             for (int i = 0; i < 200; i++) {
                 assertEquals(201, rig.send("PUT", "/cache/" + i, body).statusCode());
@@ -156,7 +157,7 @@ class StoreIT {
 
     @Test
     void ifNoneMatchStarNeverReplaces() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
             String[] onlyNew = {"If-None-Match", "*"};
             assertEquals(201, rig.send("PUT", "/cache/k", "first", onlyNew).statusCode());
             assertEquals(412, rig.send("PUT", "/cache/k", "second", onlyNew).statusCode());
@@ -166,7 +167,7 @@ class StoreIT {
 
     @Test
     void ifMatchChangesOnlyTheVersionTheClientHasSeen() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
             assertEquals(412, rig.send("PUT", "/cache/k", "x", "If-Match", "*").statusCode());
             String first = tag(rig.send("PUT", "/cache/k", "first"));
             String second = tag(rig.send("PUT", "/cache/k", "second", "If-Match", first));

@@ -7,52 +7,47 @@ import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses that take longer than the response timeout, because the site wants them to. */
-class LongResponsesIT {
+class LongResponsesTest {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
-    private static final long PAUSE_NANOS = TIMEOUT.multipliedBy(4).toNanos();
+    private static final Duration PAUSE = TIMEOUT.multipliedBy(4);
 
     @TempDir Path folder;
 
-    private EdgeRig rig(FakeOrigin origin, Duration headTimeout) throws IOException {
+    private VirtualEdge rig(FakeOrigin origin, Duration headTimeout) throws IOException {
         Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
         Rule route =
                 plain.with(RouteKey.RESPONSE_TIMEOUT, TIMEOUT)
                         .with(RouteKey.HEAD_TIMEOUT, headTimeout);
-        return EdgeRig.start(folder, new Routes(List.of(route)));
+        return VirtualEdge.start(folder, new Routes(List.of(route)));
     }
 
     private static void poll(Conversation.Request request, Conversation with) throws IOException {
-        LockSupport.parkNanos(PAUSE_NANOS);
+        with.pause(PAUSE);
         with.send("HTTP/1.1 200 OK\r\nCache-Control: no-store\r\nContent-Length: 4\r\n\r\nnews");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST"})
     void aLongPollIsNeitherCutNorRepeated(String method) throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(LongResponsesIT::poll));
-                EdgeRig rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(LongResponsesTest::poll));
+                VirtualEdge rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
             HttpResponse<String> response = rig.send(method, "/poll?t=1", "");
             assertEquals(200, response.statusCode());
             assertEquals("news", response.body());
@@ -67,21 +62,20 @@ class LongResponsesIT {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
                     int run = runs.incrementAndGet();
-                    if (run == 1 && !finish.await(20, TimeUnit.SECONDS)) {
-                        return;
+                    if (run == 1) {
+                        with.await(finish);
                     }
                     with.send("HTTP/1.1 200 OK\r\nCache-Control: private\r\n");
                     with.send("Content-Length: 1\r\n\r\n" + run);
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
-            HttpRequest report = HttpRequest.newBuilder(rig.uri("/report")).build();
-            var first = rig.client().sendAsync(report, HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> runs.get() == 1, () -> "no request to the origin");
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
+            var first = rig.begin("/report");
+            assertEquals(1, runs.get());
 
             assertEquals("2", rig.get("/report").body());
             finish.countDown();
-            assertEquals("1", first.get(20, TimeUnit.SECONDS).body());
+            assertEquals("1", first.get().body());
             assertEquals(2, runs.get());
         }
     }
@@ -89,8 +83,8 @@ class LongResponsesIT {
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST"})
     void aStatedTimeoutCounts(String method) throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(LongResponsesIT::poll));
-                EdgeRig rig = rig(origin, TIMEOUT)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(LongResponsesTest::poll));
+                VirtualEdge rig = rig(origin, TIMEOUT)) {
             assertEquals(504, rig.send(method, "/poll?t=1", "").statusCode());
         }
     }
@@ -102,20 +96,15 @@ class LongResponsesIT {
                 FakeOrigin.each((request, with) -> {
                     with.send("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n");
                     with.send("Transfer-Encoding: chunked\r\n\r\n9\r\ndata: 1\n\n\r\n");
-                    LockSupport.parkNanos(PAUSE_NANOS);
+                    with.pause(PAUSE);
                     with.send("9\r\ndata: 2\n\n\r\n");
                     with.awaitEnd();
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
-            HttpRequest request =
-                    HttpRequest.newBuilder(rig.uri("/events")).header("Accept", accept).build();
-            HttpResponse<InputStream> events =
-                    rig.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = events.body()) {
-                byte[] both = body.readNBytes(18);
-                assertEquals("data: 1\n\ndata: 2\n\n", new String(both, StandardCharsets.US_ASCII));
-            }
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
+            Call events = rig.begin("GET", "/events", "", "Accept", accept);
+            assertEquals("data: 1\n\ndata: 2\n\n", events.read(18));
+            events.disconnect();
         }
     }
 }

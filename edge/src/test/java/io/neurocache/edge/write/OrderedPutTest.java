@@ -9,15 +9,11 @@ import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.testing.Await;
-import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.FakeCluster;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,17 +22,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When an object that was PUT becomes visible. */
-class OrderedPutIT {
+class OrderedPutTest {
     private static final String PATH = "/cache/img/k";
 
     @TempDir Path folder;
 
     @SuppressWarnings("NullAway.Init") // by start
-    private EdgeRig rig;
+    private VirtualEdge rig;
 
     @BeforeEach
     void start() throws Exception {
-        rig = EdgeRig.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply));
+        rig = VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply));
     }
 
     @AfterEach
@@ -44,25 +40,19 @@ class OrderedPutIT {
         rig.close();
     }
 
-    private CompletableFuture<HttpResponse<String>> put(String body, String... fields) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(rig.uri(PATH))
-                        .PUT(HttpRequest.BodyPublishers.ofString(body));
-        if (fields.length > 0) {
-            request.headers(fields);
-        }
-        return rig.client().sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+    private Call put(String body, String... fields) {
+        return rig.begin("PUT", PATH, body, fields);
     }
 
-    private static int status(CompletableFuture<HttpResponse<String>> answer) throws Exception {
-        return answer.get(20, TimeUnit.SECONDS).statusCode();
+    private static int status(Call answer) throws Exception {
+        return answer.get().statusCode();
     }
 
     @Test
     void theOldObjectIsPurgedBeforeTheNewOneIsVisible() throws Exception {
         rig.send("PUT", PATH, "old");
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("new");
+        Call put = put("new");
         FakeCluster.Held held = rig.cluster().nextHeld();
         assertEquals(Purge.key("img/k"), held.purge());
         assertEquals("old", rig.get(PATH).body());
@@ -79,7 +69,7 @@ class OrderedPutIT {
     @Test
     void aPendingPutIsPublishedAndNamesTheNodesThatItWaitsFor() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("new");
+        Call put = put("new");
         FakeCluster.Held held = rig.cluster().nextHeld();
         long index = rig.cluster().applied(held).index();
         held.answer()
@@ -94,13 +84,13 @@ class OrderedPutIT {
     @Test
     void aPutOfANewKeyReturns201() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("new");
+        Call put = put("new");
         FakeCluster.Held held = rig.cluster().nextHeld();
         rig.cluster().applied(held);
         held.answer().accept(new Outcome.Done(11, false));
         assertEquals(201, status(put));
 
-        CompletableFuture<HttpResponse<String>> elsewhere = put("newer");
+        Call elsewhere = put("newer");
         FakeCluster.Held second = rig.cluster().nextHeld();
         long index = rig.cluster().applied(second).index();
         second.answer().accept(new Outcome.Done(index, true));
@@ -111,7 +101,7 @@ class OrderedPutIT {
     @EnumSource
     void aLaterPurgeWins(Purge.Target target) throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("new", "Cache-Tag", "t");
+        Call put = put("new", "Cache-Tag", "t");
         FakeCluster.Held held = rig.cluster().nextHeld();
         Outcome.Done done = rig.cluster().applied(held);
         rig.cluster()
@@ -132,7 +122,7 @@ class OrderedPutIT {
     @Test
     void aPurgeOfAnotherKeyHasNoEffect() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("new", "Cache-Tag", "t");
+        Call put = put("new", "Cache-Tag", "t");
         FakeCluster.Held held = rig.cluster().nextHeld();
         Outcome.Done done = rig.cluster().applied(held);
         for (int i = 0; i < 10_000; i += 500) {
@@ -155,9 +145,9 @@ class OrderedPutIT {
     @Test
     void theLaterOfTwoPutsInTheLogWins() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> one = put("one");
+        Call one = put("one");
         FakeCluster.Held first = rig.cluster().nextHeld();
-        CompletableFuture<HttpResponse<String>> two = put("two");
+        Call two = put("two");
         FakeCluster.Held second = rig.cluster().nextHeld();
         // The second PUT is first in the log, but is confirmed last.
         Outcome.Done ofSecond = rig.cluster().applied(second);
@@ -173,10 +163,10 @@ class OrderedPutIT {
     @Test
     void aConditionalPutWaitsForAPutInProgress() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> first = put("first", "If-None-Match", "*");
+        Call first = put("first", "If-None-Match", "*");
         FakeCluster.Held held = rig.cluster().nextHeld();
-        CompletableFuture<HttpResponse<String>> second = put("second", "If-None-Match", "*");
-        CompletableFuture<HttpResponse<String>> third = put("third", "If-None-Match", "*");
+        Call second = put("second", "If-None-Match", "*");
+        Call third = put("third", "If-None-Match", "*");
         held.answer().accept(rig.cluster().applied(held));
 
         assertEquals(201, status(first));
@@ -188,7 +178,7 @@ class OrderedPutIT {
     @Test
     void aPutSurvivesTheReplayOfItsOwnPurge() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("mine");
+        Call put = put("mine");
         FakeCluster.Held held = rig.cluster().nextHeld();
         Outcome.Done done = rig.cluster().applied(held);
         held.answer().accept(done);
@@ -221,15 +211,13 @@ class OrderedPutIT {
     @Test
     void aCompletePutIsPublishedAfterTheClientDisconnects() throws Exception {
         rig.cluster().holdPurges();
-        CompletableFuture<HttpResponse<String>> put = put("mine");
+        Call put = put("mine");
         FakeCluster.Held held = rig.cluster().nextHeld();
-        put.cancel(true);
-        Await.until(
-                () -> rig.edge().serverCounters().connectionsOpen() == 0,
-                () -> "open: " + rig.edge().serverCounters().connectionsOpen());
+        put.disconnect();
         held.answer().accept(rig.cluster().applied(held));
 
-        Await.until(() -> rig.edge().counters().stored.sum() == 1, () -> "not stored");
+        rig.settle();
+        assertEquals(1, rig.edge().counters().stored.sum());
         assertEquals("mine", rig.get(PATH).body());
     }
 }

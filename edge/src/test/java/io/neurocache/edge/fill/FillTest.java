@@ -3,31 +3,26 @@ package io.neurocache.edge.fill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Request collapsing, and fills that fail. */
-class FillIT {
+class FillTest {
     private static final int CLIENTS = 1000;
 
     @TempDir Path folder;
@@ -38,25 +33,22 @@ class FillIT {
         CountDownLatch allWait = new CountDownLatch(1);
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
-                    assertTrue(allWait.await(20, TimeUnit.SECONDS));
+                    with.await(allWait);
                     with.send(
                             "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                     + "Content-Length: 10000\r\n\r\n"
                                     + body);
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            List<Call> answers = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
-                HttpRequest request = HttpRequest.newBuilder(rig.uri("/cold")).build();
-                answers.add(rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString()));
+                answers.add(rig.begin("/cold"));
             }
-            Await.until(
-                    () -> rig.edge().counters().requests.sum() == CLIENTS,
-                    () -> "requests: " + rig.edge().counters().requests);
+            assertEquals(CLIENTS, rig.edge().counters().requests.sum());
             allWait.countDown();
-            for (CompletableFuture<HttpResponse<String>> answer : answers) {
-                assertEquals(body, answer.get(20, TimeUnit.SECONDS).body());
+            for (Call answer : answers) {
+                assertEquals(body, answer.get().body());
             }
             assertEquals(1, origin.requests().size());
             assertEquals(CLIENTS - 1, rig.edge().counters().collapsed.sum());
@@ -68,7 +60,7 @@ class FillIT {
         CountDownLatch bothWait = new CountDownLatch(1);
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
-                    assertTrue(bothWait.await(20, TimeUnit.SECONDS));
+                    with.await(bothWait);
                     String user = request.field("Cookie") == null ? "nobody" : "member";
                     with.send(
                             "HTTP/1.1 200 OK\r\nCache-Control: no-cache\r\nETag: \"%s\"\r\n"
@@ -76,18 +68,15 @@ class FillIT {
                                     + "Content-Length: 6\r\n\r\n"
                                     + user);
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            HttpRequest.Builder page = HttpRequest.newBuilder(rig.uri("/page"));
-            HttpResponse.BodyHandler<String> text = HttpResponse.BodyHandlers.ofString();
-            var first = rig.client().sendAsync(page.build(), text);
-            Await.until(() -> origin.requests().size() == 1, () -> "no request to the origin");
-            var second = rig.client().sendAsync(page.header("Cookie", "id=1").build(), text);
-            Await.until(
-                    () -> rig.edge().counters().collapsed.sum() == 1, () -> "no collapsed request");
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Call first = rig.begin("/page");
+            assertEquals(1, origin.requests().size());
+            Call second = rig.begin("GET", "/page", "", "Cookie", "id=1");
+            assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
-            assertEquals("nobody", first.get(20, TimeUnit.SECONDS).body());
-            assertEquals("member", second.get(20, TimeUnit.SECONDS).body());
+            assertEquals("nobody", first.get().body());
+            assertEquals("member", second.get().body());
         }
     }
 
@@ -104,25 +93,23 @@ class FillIT {
                                         + "Content-Length: 1\r\n\r\nx");
                         return;
                     }
-                    assertTrue(bothWait.await(20, TimeUnit.SECONDS));
+                    with.await(bothWait);
                     with.send(
                             "HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\nSet-Cookie: id="
                                     + visit
                                     + "\r\n\r\n");
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/page");
-            HttpRequest page = HttpRequest.newBuilder(rig.uri("/page")).build();
-            HttpResponse.BodyHandler<String> text = HttpResponse.BodyHandlers.ofString();
-            var first = rig.client().sendAsync(page, text);
-            var second = rig.client().sendAsync(page, text);
-            Await.until(
-                    () -> rig.edge().counters().collapsed.sum() == 1, () -> "no collapsed request");
+
+            var first = rig.begin("/page");
+            var second = rig.begin("/page");
+            assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
             Set<String> cookies = new HashSet<>();
             for (var answer : List.of(first, second)) {
-                HttpResponse<String> got = answer.get(20, TimeUnit.SECONDS);
+                HttpResponse<String> got = answer.get();
                 cookies.add(got.headers().firstValue("Set-Cookie").orElse(""));
             }
             assertEquals(Set.of("id=2", "id=3"), cookies);
@@ -137,26 +124,16 @@ class FillIT {
                     with.send(
                             "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                     + "Content-Length: 10\r\n\r\nfirst");
-                    assertTrue(firstSeen.await(20, TimeUnit.SECONDS));
+                    with.await(firstSeen);
                     with.send("later");
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            HttpResponse<InputStream> response =
-                    rig.client()
-                            .send(
-                                    HttpRequest.newBuilder(rig.uri("/a")).build(),
-                                    HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = response.body()) {
-                assertEquals("first", text(body.readNBytes(5)));
-                firstSeen.countDown();
-                assertEquals("later", text(body.readNBytes(5)));
-            }
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Call response = rig.begin("/a");
+            assertEquals("first", response.read(5));
+            firstSeen.countDown();
+            assertEquals("later", response.read(5));
         }
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     @Test
@@ -165,8 +142,8 @@ class FillIT {
                 FakeOrigin.once(
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                 + "Content-Length: 100\r\n\r\nonly this");
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertThrows(IOException.class, () -> rig.get("/a"));
             assertThrows(IOException.class, () -> rig.get("/a"));
 
@@ -181,8 +158,8 @@ class FillIT {
                 FakeOrigin.once(
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                 + "Transfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n");
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertThrows(IOException.class, () -> rig.get("/a"));
 
             assertEquals(0, rig.edge().storage().objects());
@@ -207,9 +184,9 @@ class FillIT {
                         with.send("0\r\n\r\n");
                     }
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig =
-                        EdgeRig.start(
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder, EdgeRig.routes(origin.address()), Limits.DEFAULTS, slab)) {
             String expected = "y".repeat(length);
             for (int i = 0; i < 2; i++) {
@@ -217,9 +194,7 @@ class FillIT {
                 assertEquals(expected, rig.get("/unannounced").body());
             }
             assertEquals(0, rig.edge().storage().objects());
-            Await.until(
-                    () -> rig.edge().activeFills() == 0,
-                    () -> "fills: " + rig.edge().activeFills());
+            assertEquals(0, rig.edge().activeFills());
         }
     }
 
@@ -229,8 +204,8 @@ class FillIT {
                 FakeOrigin.always(
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nETag: \"e\"\r\n"
                                 + "Content-Length: 10\r\n\r\n0123456789");
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             HttpResponse<String> cold = rig.get("/a", "Range", "bytes=2-4");
             HttpResponse<String> several = rig.get("/a", "Range", "bytes=0-0,-1");
             HttpResponse<String> beyond = rig.get("/a", "Range", "bytes=10-");
@@ -249,8 +224,8 @@ class FillIT {
 
     @Test
     void anUnreachableOriginCausesA502() throws Exception {
-        FakeOrigin origin = FakeOrigin.start(with -> with.reset());
-        try (EdgeRig rig = EdgeRig.start(folder, origin)) {
+        FakeOrigin origin = FakeOrigin.inMemory(with -> with.reset());
+        try (VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals(502, rig.get("/dropped").statusCode());
             origin.close();
             assertEquals(502, rig.get("/gone").statusCode());
@@ -279,32 +254,28 @@ class FillIT {
                                     + "Content-Length: 3\r\n\r\n");
                     if (served.getAndIncrement() == 0) {
                         with.send("o");
-                        assertTrue(done.await(20, TimeUnit.SECONDS));
+                        with.await(done);
                         with.send("ld");
                     } else {
                         with.send("new");
                     }
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            HttpRequest request = HttpRequest.newBuilder(rig.uri("/cache/a")).build();
-            HttpResponse<InputStream> filling =
-                    rig.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = filling.body()) {
-                assertEquals("o", text(body.readNBytes(1)));
-                action.on(rig);
-                String meanwhile = rig.get("/cache/a").body();
-                done.countDown();
-                assertEquals("ld", text(body.readAllBytes()));
-                String after = rig.get("/cache/a").body();
-                assertEquals(meanwhile, after);
-                return after;
-            }
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Call filling = rig.begin("/cache/a");
+            assertEquals("o", filling.read(1));
+            action.on(rig);
+            String meanwhile = rig.get("/cache/a").body();
+            done.countDown();
+            assertEquals("old", filling.get().body());
+            String after = rig.get("/cache/a").body();
+            assertEquals(meanwhile, after);
+            return after;
         }
     }
 
     /** An action on an edge. */
     private interface EdgeAction {
-        void on(EdgeRig rig) throws Exception;
+        void on(VirtualEdge rig) throws Exception;
     }
 }

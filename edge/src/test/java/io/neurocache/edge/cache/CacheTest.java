@@ -8,6 +8,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cache as clients see it: hits, validation, variants and errors. */
-class CacheIT {
+class CacheTest {
     @TempDir Path folder;
 
     private static String answer(String fields, String body) {
@@ -31,8 +32,8 @@ class CacheIT {
     @Test
     void theSecondRequestIsAHit() throws Exception {
         String cacheable = answer("Cache-Control: max-age=60\r\nX-Own: yes\r\n", "hello");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(cacheable));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(cacheable));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             HttpResponse<String> miss = rig.get("/a");
             HttpResponse<String> hit = rig.get("/a");
 
@@ -57,8 +58,8 @@ class CacheIT {
                                 answer(
                                         "Cache-Control: max-age=60\r\n",
                                         "n" + served.incrementAndGet())));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals("n1", rig.get("/a?x=1").body());
             assertEquals("n2", rig.get("/a?x=2").body());
             assertEquals("n3", rig.get("/a").body());
@@ -84,8 +85,8 @@ class CacheIT {
                                         + "X-New: 2\r\n\r\n");
                     }
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             HttpResponse<String> validated = rig.get("/a");
             HttpResponse<String> hit = rig.get("/a");
@@ -114,8 +115,8 @@ class CacheIT {
                         with.send("HTTP/1.1 503 Oh\r\nContent-Length: 3\r\n\r\nbad");
                     }
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             HttpResponse<String> stale = rig.get("/a");
 
@@ -128,8 +129,8 @@ class CacheIT {
     @Test
     void aStaleObjectIsServedWhileTheOriginIsUnreachable() throws Exception {
         String stale = answer("Cache-Control: max-age=0\r\nETag: \"a\"\r\n", "good");
-        FakeOrigin gone = FakeOrigin.start(FakeOrigin.always(stale));
-        try (EdgeRig rig = EdgeRig.start(folder, gone)) {
+        FakeOrigin gone = FakeOrigin.inMemory(FakeOrigin.always(stale));
+        try (VirtualEdge rig = VirtualEdge.start(folder, gone)) {
             try (gone) {
                 rig.get("/a");
             }
@@ -150,8 +151,8 @@ class CacheIT {
                                         "Cache-Control: max-age=60\r\n"
                                                 + "Vary: Accept-Language\r\n",
                                         "for " + request.field("Accept-Language"))));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals("for de", rig.get("/a", "Accept-Language", "de").body());
             assertEquals("for en", rig.get("/a", "Accept-Language", "en").body());
             HttpResponse<String> again = rig.get("/a", "Accept-Language", "de");
@@ -165,15 +166,15 @@ class CacheIT {
         }
     }
 
-    private static String keyPath(EdgeRig rig, String path) {
+    private static String keyPath(VirtualEdge rig, String path) {
         return "/cache/http://127.0.0.1:" + rig.port() + path;
     }
 
     @Test
     void aPrivateResponseIsNotShared() throws Exception {
         String secret = answer("Cache-Control: private, max-age=60\r\n", "secret");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(secret));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(secret));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             HttpResponse<String> second = rig.get("/a");
 
@@ -188,8 +189,8 @@ class CacheIT {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) ->
                         with.send(answer("Cache-Control: max-age=60\r\n", request.text())));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             HttpResponse<String> posted = rig.send("POST", "/a", "changed");
             rig.get("/a");
@@ -201,8 +202,8 @@ class CacheIT {
 
     @Test
     void onlyIfCachedNeverReachesTheOrigin() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok("x"));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             HttpResponse<String> response = rig.get("/a", "Cache-Control", "only-if-cached");
 
             assertEquals(504, response.statusCode());
@@ -213,8 +214,8 @@ class CacheIT {
     @Test
     void aClientCannotBypassTheCache() throws Exception {
         String cacheable = answer("Cache-Control: max-age=60\r\n", "hello");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(cacheable));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(cacheable));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             HttpResponse<String> insisted =
                     rig.get("/a", "Cache-Control", "no-cache, max-age=0", "Pragma", "no-cache");
@@ -227,8 +228,8 @@ class CacheIT {
     @Test
     void anExplicitLifetimeOverridesAHeuristicOne() throws Exception {
         String old = answer("Last-Modified: Sun, 01 Nov 2020 00:00:00 GMT\r\n", "hello");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(old));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(old));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             assertTrue(EdgeRig.status(rig.get("/a")).contains("hit"));
             for (String field : List.of("Cookie", "Authorization", "Cache-Control")) {
@@ -241,23 +242,10 @@ class CacheIT {
 
     @Test
     void aPathWithoutARouteIsNotFound() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, Routes.NONE)) {
             assertEquals(404, rig.get("/a").statusCode());
             assertEquals(404, rig.get("/cache/a").statusCode());
             assertEquals(404, rig.send("POST", "/a", "x").statusCode());
-        }
-    }
-
-    @Test
-    void aRequestLoopIsDetected() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
-            rig.edge()
-                    .replaceRoutes(
-                            EdgeRig.routes(
-                                    new io.neurocache.edge.config.OriginAddress(
-                                            false, "127.0.0.1", rig.port())));
-
-            assertEquals(508, rig.get("/a").statusCode());
         }
     }
 
@@ -270,8 +258,8 @@ class CacheIT {
                                     + "Content-Length: 5\r\n\r\n";
                     with.send(request.method().equals("HEAD") ? head : head + "hello");
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             HttpResponse<String> miss = rig.send("HEAD", "/a", "");
             rig.get("/a");
             HttpResponse<String> hit = rig.send("HEAD", "/a", "");
@@ -288,8 +276,8 @@ class CacheIT {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) ->
                         with.send(answer("Cache-Control: max-age=60\r\n", request.text())));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             HttpResponse<String> first = rig.send("GET", "/search", "one");
             HttpResponse<String> second = rig.send("GET", "/search", "two");
 
@@ -302,8 +290,8 @@ class CacheIT {
     @Test
     void aGetForAKeyIgnoresItsBody() throws Exception {
         String unstorable = answer("Cache-Control: no-store\r\n", "hello");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(unstorable));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(unstorable));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals("hello", rig.send("GET", "/cache/a", "body").body());
             assertEquals("", origin.requests().getFirst().text());
         }
@@ -314,8 +302,8 @@ class CacheIT {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) ->
                         with.send(answer("Cache-Control: max-age=0\r\n", "hello")));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.send("PUT", "/cache/put", "mine");
             rig.get("/cache/put");
             rig.get("/stale");

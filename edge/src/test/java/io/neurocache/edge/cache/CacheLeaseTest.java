@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,48 +9,45 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.TaggedOrigin;
-import java.io.InputStream;
-import java.net.http.HttpRequest;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What an edge serves with and without a lease. */
-class LeaseIT {
+class CacheLeaseTest {
     private static final String PATH = "/cache/img/a";
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     @TempDir Path folder;
 
-    private EdgeRig rig(TaggedOrigin origin, Route.WhenPartitioned whenPartitioned)
+    private VirtualEdge rig(TaggedOrigin origin, Route.WhenPartitioned whenPartitioned)
             throws Exception {
         Rule plain = Rule.of(Glob.of("**"), List.of(origin.origin().address()));
         Rule route = plain.with(RouteKey.WHEN_PARTITIONED, whenPartitioned);
-        return EdgeRig.start(
+        return VirtualEdge.start(
                 folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));
     }
 
-    private EdgeRig rig(TaggedOrigin origin) throws Exception {
+    private VirtualEdge rig(TaggedOrigin origin) throws Exception {
         return rig(origin, Route.WhenPartitioned.REVALIDATE);
     }
 
     @Test
     void aHitChecksTheLeaseOnce() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             int before = rig.cluster().leaseChecks();
             rig.get(PATH);
@@ -62,8 +58,8 @@ class LeaseIT {
 
     @Test
     void withoutALeaseAHitIsValidated() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             rig.cluster().loseLease(SECOND);
             HttpResponse<String> validated = rig.get(PATH);
@@ -81,8 +77,8 @@ class LeaseIT {
 
     @Test
     void aLeaseLostBetweenLookupAndResponseIsDetected() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.changes();
             rig.get(PATH);
             rig.cluster().beforeNextLeaseCheck(() -> rig.cluster().loseLease(SECOND));
@@ -96,8 +92,8 @@ class LeaseIT {
     @EnumSource
     void aLeaseRenewedAfterTheLookupServesNothingPurgedInBetween(Purge.Target target)
             throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             rig.cluster()
                     .beforeNextLeaseCheck(() -> {
@@ -119,8 +115,8 @@ class LeaseIT {
 
     @Test
     void withoutALeaseNoStaleResponseReplacesAnError() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.adds("CDN-Cache-Control: max-age=60, stale-if-error=60\r\n");
             rig.get(PATH);
             origin.fails();
@@ -132,8 +128,8 @@ class LeaseIT {
 
     @Test
     void withoutALeaseObjectsWithoutAnOriginAreKeptButNotServed() throws Exception {
-        try (EdgeRig rig =
-                EdgeRig.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
             rig.send("PUT", PATH, "mine");
             rig.cluster().loseLease(SECOND);
             HttpResponse<String> refused = rig.get(PATH);
@@ -149,8 +145,8 @@ class LeaseIT {
 
     @Test
     void withoutALeaseOnlyIfCachedGetsNothing() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             rig.cluster().loseLease(SECOND);
 
@@ -162,8 +158,8 @@ class LeaseIT {
 
     @Test
     void aRouteCanFailWhenPartitioned() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin, Route.WhenPartitioned.FAIL)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin, Route.WhenPartitioned.FAIL)) {
             rig.get(PATH);
             rig.cluster().loseLease(SECOND);
 
@@ -175,8 +171,8 @@ class LeaseIT {
 
     @Test
     void aRouteCanServeForALimitedTimeWhenPartitioned() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
             rig.get(PATH);
             rig.cluster().loseLease(30 * SECOND - 1);
             HttpResponse<String> served = rig.get(PATH);
@@ -195,8 +191,8 @@ class LeaseIT {
 
     @Test
     void aPurgedObjectIsNotServedWhenPartitioned() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
             rig.get(PATH);
             rig.cluster().loseLease(SECOND);
             rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), true));
@@ -211,84 +207,66 @@ class LeaseIT {
 
     @Test
     void withoutALeaseABurstWaitsForTheRunningFillAndSharesTheNext() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             CountDownLatch goOn = origin.hold();
             rig.cluster().loseLease(SECOND);
-            CompletableFuture<HttpResponse<String>> first = send(rig);
-            Await.until(() -> origin.requests() == 1, () -> "not asked");
-            List<CompletableFuture<HttpResponse<String>>> rush = new ArrayList<>();
+            Call first = send(rig);
+            assertEquals(1, origin.requests());
+            List<Call> rush = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 rush.add(send(rig));
             }
-            Await.until(
-                    () -> rig.edge().counters().collapsed.sum() == 50,
-                    () -> "waiting: " + rig.edge().counters().collapsed);
+            assertEquals(50, rig.edge().counters().collapsed.sum());
             assertEquals(1, origin.requests(), "they wait");
             goOn.countDown();
 
-            assertEquals("v001", first.get(20, TimeUnit.SECONDS).body());
-            for (CompletableFuture<HttpResponse<String>> each : rush) {
-                assertEquals("v001", each.get(20, TimeUnit.SECONDS).body());
+            assertEquals("v001", first.get().body());
+            for (Call each : rush) {
+                assertEquals("v001", each.get().body());
             }
-            // One for all of them. Rarely another, for one that was between its lookup and the fill
-            // when that ended.
-            assertTrue(origin.requests() == 2 || origin.requests() == 3, "" + origin.requests());
+            assertEquals(2, origin.requests(), "one for all of them");
             assertEquals("\"e\"", origin.origin().requests().get(1).field("If-None-Match"));
         }
     }
 
     @Test
     void withoutALeaseALaterRequestGetsALaterResponse() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.changes();
             CountDownLatch goOn = origin.hold();
             rig.cluster().loseLease(SECOND);
-            CompletableFuture<HttpResponse<String>> first = send(rig);
-            Await.until(() -> origin.requests() == 1, () -> "not asked");
-            CompletableFuture<HttpResponse<String>> second = send(rig);
-            Await.until(() -> rig.edge().counters().collapsed.sum() == 1, () -> "not waiting");
+            Call first = send(rig);
+            assertEquals(1, origin.requests());
+            Call second = send(rig);
+            assertEquals(1, rig.edge().counters().collapsed.sum());
             goOn.countDown();
 
-            assertEquals("v001", first.get(20, TimeUnit.SECONDS).body());
-            assertEquals("v002", second.get(20, TimeUnit.SECONDS).body());
+            assertEquals("v001", first.get().body());
+            assertEquals("v002", second.get().body());
         }
     }
 
     @Test
     void aResponseContinuesAfterTheLeaseIsLost() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             CountDownLatch goOn = origin.hold();
-            try (InputStream first = begin(rig);
-                    InputStream second = begin(rig)) {
-                rig.cluster().loseLease(SECOND);
-                goOn.countDown();
+            Call first = send(rig);
+            Call second = send(rig);
+            assertEquals("v0", first.read(2));
+            assertEquals("v0", second.read(2));
+            rig.cluster().loseLease(SECOND);
+            goOn.countDown();
 
-                assertEquals("01", new String(first.readAllBytes(), ISO_8859_1));
-                assertEquals("01", new String(second.readAllBytes(), ISO_8859_1));
-            }
+            assertEquals("v001", first.get().body());
+            assertEquals("v001", second.get().body());
             assertEquals(1, origin.requests());
         }
     }
 
-    /** Returns a response of which the first half has arrived. */
-    private static InputStream begin(EdgeRig rig) throws Exception {
-        InputStream body =
-                rig.client()
-                        .send(
-                                HttpRequest.newBuilder(rig.uri(PATH)).build(),
-                                HttpResponse.BodyHandlers.ofInputStream())
-                        .body();
-        assertEquals("v0", new String(body.readNBytes(2), ISO_8859_1));
-        return body;
-    }
-
-    private static CompletableFuture<HttpResponse<String>> send(EdgeRig rig) {
-        return rig.client()
-                .sendAsync(
-                        HttpRequest.newBuilder(rig.uri(PATH)).build(),
-                        HttpResponse.BodyHandlers.ofString());
+    private static Call send(VirtualEdge rig) {
+        return rig.begin(PATH);
     }
 }

@@ -7,13 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Origins and their pages stay apart from the dashboard. */
-class DashboardHostIT {
+class DashboardHostTest {
     private static final String HOST = "neurocache-ui.localhost";
     private static final String PAGE = "of the origin";
 
@@ -21,8 +22,8 @@ class DashboardHostIT {
 
     @Test
     void noOriginGetsTheCookieOfASession() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             for (String method : List.of("GET", "POST")) {
                 rig.ask(method, "localhost", "/a", "Cookie: a=1; neurocache-session-1=x; b=2");
                 assertEquals("a=1; b=2", origin.requests().getLast().field("Cookie"));
@@ -34,8 +35,8 @@ class DashboardHostIT {
 
     @Test
     void noOriginGetsATokenOfTheNodeOrTheKeyOfASession() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             String token = "Authorization: Bearer " + EdgeRig.TOKEN;
             for (String target : List.of("/cache/a", "/metric")) {
                 assertTrue(
@@ -51,8 +52,8 @@ class DashboardHostIT {
 
     @Test
     void underTheHostOfTheDashboardOnlyItsOwnScriptGetsContentOfAnOrigin() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok(PAGE));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             String own = "Sec-Fetch-Site: same-origin";
             for (String target : List.of("/", "/a.html", "/cache/a.html", "//ui/", "/%75i/")) {
                 assertFalse(rig.ask("GET", HOST, target).contains(PAGE), target);

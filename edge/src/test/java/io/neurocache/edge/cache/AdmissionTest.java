@@ -7,9 +7,9 @@ import io.neurocache.edge.eviction.EvictionPolicy;
 import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.eviction.ObjectWords;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Objects that the eviction policy does not admit. */
-class AdmissionIT {
+class AdmissionTest {
     private static final String BODY = "b".repeat(50_000);
     private static final String ANSWER =
             FakeOrigin.lines(
@@ -71,18 +71,18 @@ class AdmissionIT {
     @Test
     void anObjectThatIsNotAdmittedIsServedButNotStored() throws Exception {
         AdmitOnSecondRequest[] policy = new AdmitOnSecondRequest[1];
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(ANSWER));
-                EdgeRig rig =
-                        EdgeRig.startKeeping(
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(ANSWER));
+                VirtualEdge rig =
+                        VirtualEdge.startKeeping(
                                 folder,
                                 EdgeRig.routes(origin.address()),
                                 words -> policy[0] = new AdmitOnSecondRequest(words))) {
             EdgeCounters counters = rig.edge().counters();
             assertEquals(BODY, rig.get("/a").body());
-            Await.until(() -> counters.notAdmitted.sum() == 1, () -> "it was kept");
+            assertEquals(1, counters.notAdmitted.sum());
             assertEquals(0, rig.edge().storage().objects());
             assertEquals(BODY, rig.get("/a").body());
-            Await.until(() -> counters.stored.sum() == 1, () -> "it was not kept");
+            assertEquals(1, counters.stored.sum());
             assertEquals(BODY, rig.get("/a").body());
             assertEquals(1, counters.hits.sum());
             assertEquals(2, origin.requests().size());

@@ -10,15 +10,12 @@ import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compressed copies of stored responses, as clients see them. */
-class CompressionIT {
+class CompressionTest {
     private static final String BROWSER = "gzip, deflate, br, zstd";
     private static final String SCRIPT = script(5000);
 
@@ -66,30 +63,21 @@ class CompressionIT {
         });
     }
 
-    private EdgeRig start(FakeOrigin origin) throws IOException {
+    private VirtualEdge start(FakeOrigin origin) throws IOException {
         Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
-        return EdgeRig.start(folder, new Routes(List.of(site)));
+        return VirtualEdge.start(folder, new Routes(List.of(site)));
     }
 
     private static HttpResponse<byte[]> send(
-            EdgeRig rig, String method, String path, String... fields) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(rig.uri(path))
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .method(method, HttpRequest.BodyPublishers.noBody());
-        if (fields.length > 0) {
-            request.headers(fields);
-        }
+            VirtualEdge rig, String method, String path, String... fields) {
         try {
-            return rig.client().send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            return rig.begin(method, path, "", fields).bytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
         }
     }
 
-    private static HttpResponse<byte[]> get(EdgeRig rig, String path, String accepted) {
+    private static HttpResponse<byte[]> get(VirtualEdge rig, String path, String accepted) {
         return accepted.isEmpty()
                 ? send(rig, "GET", path)
                 : send(rig, "GET", path, "Accept-Encoding", accepted);
@@ -100,9 +88,9 @@ class CompressionIT {
     }
 
     /** Requests a page until it comes compressed. */
-    private static HttpResponse<byte[]> compressed(EdgeRig rig, String path) {
+    private static HttpResponse<byte[]> compressed(VirtualEdge rig, String path) {
         get(rig, path, BROWSER);
-        Await.until(
+        rig.passUntil(
                 () -> field(get(rig, path, BROWSER), "Content-Encoding").equals("br"),
                 () -> "never compressed");
         return get(rig, path, BROWSER);
@@ -122,12 +110,12 @@ class CompressionIT {
     @Test
     void aStoredResponseIsCompressedOnceForAllClients() throws Exception {
         try (FakeOrigin origin =
-                        FakeOrigin.start(
+                        FakeOrigin.inMemory(
                                 answering(
                                         SCRIPT,
                                         "Content-Type: text/javascript; charset=utf-8",
                                         "Repr-Digest: sha-256=:AA==:"));
-                EdgeRig rig = start(origin)) {
+                VirtualEdge rig = start(origin)) {
             HttpResponse<byte[]> first = get(rig, "/a.js", BROWSER);
             assertEquals("", field(first, "Content-Encoding"));
             assertEquals("Accept-Encoding", field(first, "Vary"));
@@ -171,8 +159,8 @@ class CompressionIT {
     })
     void theClientsWeightsCount(String accepted, String coding) throws Exception {
         try (FakeOrigin origin =
-                        FakeOrigin.start(answering(SCRIPT, "Content-Type: application/json"));
-                EdgeRig rig = start(origin)) {
+                        FakeOrigin.inMemory(answering(SCRIPT, "Content-Type: application/json"));
+                VirtualEdge rig = start(origin)) {
             compressed(rig, "/");
             HttpResponse<byte[]> response = get(rig, "/", accepted);
             assertEquals(coding, field(response, "Content-Encoding"));
@@ -182,8 +170,8 @@ class CompressionIT {
 
     @Test
     void clientsRevalidateWhatTheyHave() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(answering(SCRIPT, "Content-Type: text/css"));
-                EdgeRig rig = start(origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(answering(SCRIPT, "Content-Type: text/css"));
+                VirtualEdge rig = start(origin)) {
             compressed(rig, "/");
             for (String tag : List.of("\"v1\"", "\"v1~br\"", "\"v1~gzip\"")) {
                 HttpResponse<byte[]> response =
@@ -210,8 +198,9 @@ class CompressionIT {
     void rangesAreOfTheOriginalAndNeverCompleteACopy() throws Exception {
         String modified = "Last-Modified: Mon, 01 Jan 2024 00:00:00 GMT";
         try (FakeOrigin origin =
-                        FakeOrigin.start(answering(SCRIPT, "Content-Type: text/plain", modified));
-                EdgeRig rig = start(origin)) {
+                        FakeOrigin.inMemory(
+                                answering(SCRIPT, "Content-Type: text/plain", modified));
+                VirtualEdge rig = start(origin)) {
             compressed(rig, "/");
             HttpResponse<byte[]> part = range(rig, "If-Range", "\"v1\"");
             assertEquals(206, part.statusCode());
@@ -222,7 +211,7 @@ class CompressionIT {
         }
     }
 
-    private static HttpResponse<byte[]> range(EdgeRig rig, String name, String value) {
+    private static HttpResponse<byte[]> range(VirtualEdge rig, String name, String value) {
         return send(rig, "GET", "/", "Accept-Encoding", BROWSER, "Range", "bytes=5-9", name, value);
     }
 
@@ -236,8 +225,8 @@ class CompressionIT {
     })
     void otherResponsesStayAsTheyAre(String lines, String vary) throws Exception {
         String fields = lines.replace("|", "\r\n");
-        try (FakeOrigin origin = FakeOrigin.start(answering(SCRIPT, fields));
-                EdgeRig rig = start(origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(answering(SCRIPT, fields));
+                VirtualEdge rig = start(origin)) {
             HttpResponse<byte[]> first = get(rig, "/", BROWSER);
             get(rig, "/other", BROWSER);
             HttpResponse<byte[]> later = get(rig, "/", BROWSER);
@@ -250,10 +239,10 @@ class CompressionIT {
 
     @Test
     void copiesAreRefreshedAndPurgedWithTheirOriginal() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(answering(SCRIPT, "Content-Type: text/html"));
-                EdgeRig rig = start(origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(answering(SCRIPT, "Content-Type: text/html"));
+                VirtualEdge rig = start(origin)) {
             compressed(rig, "/");
-            String key = rig.uri("/").toString();
+            String key = "http://127.0.0.1:" + rig.port() + "/";
             rig.send("POST", "/purge", "{\"keys\":[\"" + key + "\"],\"soft\":true}");
             HttpResponse<byte[]> validated = get(rig, "/", BROWSER);
             assertEquals("br", field(validated, "Content-Encoding"));
@@ -271,12 +260,12 @@ class CompressionIT {
     @Test
     void anUncompressedResponseServesAllClientsWhateverItsVary() throws Exception {
         try (FakeOrigin origin =
-                        FakeOrigin.start(
+                        FakeOrigin.inMemory(
                                 answering(
                                         SCRIPT,
                                         "Content-Type: text/html",
                                         "Vary: Accept-Encoding"));
-                EdgeRig rig = start(origin)) {
+                VirtualEdge rig = start(origin)) {
             for (String accepted :
                     List.of(BROWSER, "gzip, deflate, br", "gzip, deflate", "gzip", "br", "*", "")) {
                 assertEquals(SCRIPT, decoded(get(rig, "/", accepted)));
@@ -287,8 +276,8 @@ class CompressionIT {
 
     @Test
     void theOriginGetsItsOwnTags() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(answering(SCRIPT, "Content-Type: text/html"));
-                EdgeRig rig = start(origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(answering(SCRIPT, "Content-Type: text/html"));
+                VirtualEdge rig = start(origin)) {
             send(rig, "DELETE", "/", "If-Match", "\"v1~br\", \"v2~gzip\", \"a~b\"");
             Conversation.Request received = origin.requests().getFirst();
             assertEquals("\"v1\", \"v2\", \"a~b\"", received.field("If-Match"));

@@ -7,20 +7,16 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.TaggedOrigin;
-import java.io.InputStream;
-import java.net.http.HttpRequest;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,23 +24,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Purges, and their effect on fetches that are in progress. */
-class PurgeHandlerIT {
+class PurgeHandlerTest {
     private static final String KEY = "img/a";
     private static final String PATH = "/cache/" + KEY;
 
     @TempDir Path folder;
 
-    private EdgeRig rig(TaggedOrigin origin) throws Exception {
-        return EdgeRig.start(
+    private VirtualEdge rig(TaggedOrigin origin) throws Exception {
+        return VirtualEdge.start(
                 folder,
                 EdgeRig.routes(origin.origin().address()),
                 edge -> new FakeCluster(edge::apply));
     }
 
     /** Waits for a sweep. The next one starts some seconds later, so that lookups come first. */
-    private static void sweepOnce(EdgeRig rig) {
+    private static void sweepOnce(VirtualEdge rig) {
         long index = rig.cluster().apply(new Purge(Target.TAGS, List.of("none"), false));
-        Await.until(
+        rig.passUntil(
                 () -> rig.edge().purgeCheckpoint() >= index,
                 () -> "settled: " + rig.edge().purgeCheckpoint());
     }
@@ -70,8 +66,8 @@ class PurgeHandlerIT {
     @ParameterizedTest
     @EnumSource
     void aPurgedObjectIsFetchedAgain(Target target) throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             sweepOnce(rig);
             assertEquals("v001", rig.get(PATH).body());
             HttpResponse<String> answer = rig.send("POST", "/purge", json(target));
@@ -92,8 +88,8 @@ class PurgeHandlerIT {
     @ParameterizedTest
     @EnumSource
     void aSoftPurgedObjectIsValidatedAndThenFresh(Target target) throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             sweepOnce(rig);
             rig.get(PATH);
             rig.send("POST", "/purge", json(target).replace("}", ",\"soft\":true}"));
@@ -110,8 +106,8 @@ class PurgeHandlerIT {
 
     @Test
     void aSoftPurgedObjectCanBeServedDuringValidation() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.adds("CDN-Cache-Control: max-age=60, stale-while-revalidate=60\r\n");
             origin.changes();
             rig.get(PATH);
@@ -120,15 +116,15 @@ class PurgeHandlerIT {
             HttpResponse<String> stale = rig.get(PATH);
             assertEquals("v001", stale.body());
             assertTrue(EdgeRig.status(stale).contains("hit"), EdgeRig.status(stale));
-            Await.until(() -> rig.edge().counters().stored.sum() == 2, () -> "not replaced");
+            assertEquals(2, rig.edge().counters().stored.sum());
             assertEquals("v002", rig.get(PATH).body());
         }
     }
 
     @Test
     void aSoftPurgedObjectCanReplaceAnError() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.adds("CDN-Cache-Control: max-age=60, stale-if-error=60\r\n");
             rig.get(PATH);
             rig.cluster().apply(purge(Target.ALL, true));
@@ -141,8 +137,8 @@ class PurgeHandlerIT {
 
     @Test
     void whatMayBePurgedIsFetchedWithoutValidatorsAndNeverReplacesAnError() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.adds(
                     "CDN-Cache-Control: max-age=60, stale-if-error=60,"
                             + " stale-while-revalidate=60\r\n");
@@ -161,8 +157,8 @@ class PurgeHandlerIT {
 
     @Test
     void aStaleOrPossiblyPurgedObjectWithoutAnOriginIsRemoved() throws Exception {
-        try (EdgeRig rig =
-                EdgeRig.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
             rig.send("PUT", "/cache/img/a", "a");
             rig.send("PUT", "/cache/b", "b");
             rig.cluster().apply(purge(Target.PREFIX, true));
@@ -177,14 +173,14 @@ class PurgeHandlerIT {
 
     @Test
     void anObjectWithTheIndexOfAnotherLogIsPurged() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start()) {
-            try (EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory()) {
+            try (VirtualEdge rig = rig(origin)) {
                 for (int i = 0; i < 5; i++) {
                     rig.cluster().advance();
                 }
                 rig.get(PATH);
             }
-            try (EdgeRig rig = rig(origin)) {
+            try (VirtualEdge rig = rig(origin)) {
                 assertEquals("v002", rig.get(PATH).body());
                 assertTrue(EdgeRig.status(rig.get(PATH)).contains("hit"));
             }
@@ -193,8 +189,8 @@ class PurgeHandlerIT {
 
     @Test
     void aReplayedPurgeRemovesOnlyOlderObjects() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             long index = rig.cluster().apply(Purge.key(KEY));
             rig.get(PATH);
 
@@ -207,8 +203,8 @@ class PurgeHandlerIT {
 
     @Test
     void everyVariantOfAKeyIsPurged() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.adds("Vary: Accept-Language\r\n");
             rig.get(PATH, "Accept-Language", "de");
             rig.get(PATH, "Accept-Language", "fr");
@@ -232,33 +228,22 @@ class PurgeHandlerIT {
     })
     void aFillFromBeforeThePurgeIsNeitherJoinedNorPublished(Target target, boolean soft)
             throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             CountDownLatch goOn = origin.hold();
-            HttpRequest request = HttpRequest.newBuilder(rig.uri(PATH)).build();
-            HttpResponse<InputStream> filling =
-                    rig.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
-            try (InputStream body = filling.body()) {
-                body.readNBytes(2);
-                rig.cluster().apply(purge(target, soft));
-                CompletableFuture<HttpResponse<String>> later =
-                        rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
-                Await.until(() -> origin.requests() == 2, () -> "joined what is older");
-                goOn.countDown();
+            Call filling = rig.begin(PATH);
+            assertEquals("v0", filling.read(2));
+            rig.cluster().apply(purge(target, soft));
+            Call later = rig.begin(PATH);
+            assertEquals(2, origin.requests());
+            goOn.countDown();
 
-                assertEquals("01", text(body.readAllBytes()), "who asked before gets it whole");
-                assertEquals("v002", later.get(20, TimeUnit.SECONDS).body());
-            }
+            assertEquals("v001", filling.get().body(), "who asked before gets it whole");
+            assertEquals("v002", later.get().body());
             assertEquals("v002", rig.get(PATH).body());
             assertEquals(2, origin.requests());
-            Await.until(
-                    () -> rig.edge().counters().superseded.sum() == 1,
-                    () -> "superseded: " + rig.edge().counters().superseded);
+            assertEquals(1, rig.edge().counters().superseded.sum());
         }
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     /** The tags are unknown until the head arrives, so requests that joined before that retry. */
@@ -268,39 +253,29 @@ class PurgeHandlerIT {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
                     boolean first = request.field("X-First") != null;
-                    if (first && !headMayCome.await(20, TimeUnit.SECONDS)) {
-                        throw new AssertionError("the test did not release the origin");
+                    if (first) {
+                        with.await(headMayCome);
                     }
                     with.send(
                             "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nCache-Tag: t\r\n"
                                     + "Content-Length: 3\r\n\r\n"
                                     + (first ? "old" : "new"));
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig =
-                        EdgeRig.start(
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 EdgeRig.routes(origin.address()),
                                 edge -> new FakeCluster(edge::apply))) {
-            CompletableFuture<HttpResponse<String>> leader =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH))
-                                            .header("X-First", "1")
-                                            .build(),
-                                    HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> origin.requests().size() == 1, () -> "not asked");
+            Call leader = rig.begin("GET", PATH, "", "X-First", "1");
+            assertEquals(1, origin.requests().size());
             rig.cluster().apply(purge(Target.TAGS, false));
-            CompletableFuture<HttpResponse<String>> follower =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH)).build(),
-                                    HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> rig.edge().counters().collapsed.sum() == 1, () -> "not joined");
+            Call follower = rig.begin(PATH);
+            assertEquals(1, rig.edge().counters().collapsed.sum());
             headMayCome.countDown();
 
-            assertEquals("old", leader.get(20, TimeUnit.SECONDS).body());
-            assertEquals("new", follower.get(20, TimeUnit.SECONDS).body());
+            assertEquals("old", leader.get().body());
+            assertEquals("new", follower.get().body());
             assertEquals("new", rig.get(PATH).body());
         }
     }
@@ -308,21 +283,17 @@ class PurgeHandlerIT {
     @ParameterizedTest
     @EnumSource
     void aValidationFromBeforeThePurgeFreshensNothing(Target target) throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             rig.cluster().apply(purge(Target.ALL, true));
             CountDownLatch goOn = origin.hold();
-            CompletableFuture<HttpResponse<String>> validated =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH)).build(),
-                                    HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> origin.requests() == 2, () -> "not validated");
+            Call validated = rig.begin(PATH);
+            assertEquals(2, origin.requests());
             rig.cluster().apply(purge(target, false));
             goOn.countDown();
 
-            assertEquals("v001", validated.get(20, TimeUnit.SECONDS).body());
+            assertEquals("v001", validated.get().body());
             assertEquals("v002", rig.get(PATH).body(), "fetched whole");
         }
     }
@@ -330,24 +301,21 @@ class PurgeHandlerIT {
     /** The tag is unknown until the 304 arrives, as with the head of a complete response. */
     @Test
     void aJoinedRequestRetriesIfTheNewTagOfA304WasPurged() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             rig.cluster().apply(purge(Target.ALL, true));
             origin.confirmsWithTag("u");
             CountDownLatch goOn = origin.hold();
-            HttpRequest request = HttpRequest.newBuilder(rig.uri(PATH)).build();
-            CompletableFuture<HttpResponse<String>> leader =
-                    rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> origin.requests() == 2, () -> "not validated");
+            Call leader = rig.begin(PATH);
+            assertEquals(2, origin.requests());
             rig.cluster().apply(new Purge(Target.TAGS, List.of("u"), false));
-            CompletableFuture<HttpResponse<String>> follower =
-                    rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> rig.edge().counters().collapsed.sum() == 1, () -> "not joined");
+            Call follower = rig.begin(PATH);
+            assertEquals(1, rig.edge().counters().collapsed.sum());
             goOn.countDown();
 
-            assertEquals("v001", leader.get(20, TimeUnit.SECONDS).body());
-            assertEquals("v001", follower.get(20, TimeUnit.SECONDS).body());
+            assertEquals("v001", leader.get().body());
+            assertEquals("v001", follower.get().body());
             assertEquals(3, origin.requests(), "asked after the purge");
         }
     }
@@ -356,23 +324,19 @@ class PurgeHandlerIT {
     @ParameterizedTest
     @EnumSource
     void anObjectPurgedDuringValidationDoesNotReplaceAnError(Target target) throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             origin.adds("CDN-Cache-Control: max-age=60, stale-if-error=60\r\n");
             rig.get(PATH);
             rig.cluster().apply(purge(Target.ALL, true));
             CountDownLatch goOn = origin.hold();
-            CompletableFuture<HttpResponse<String>> validated =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH)).build(),
-                                    HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> origin.requests() == 2, () -> "not validated");
+            Call validated = rig.begin(PATH);
+            assertEquals(2, origin.requests());
             rig.cluster().apply(purge(target, false));
             origin.fails();
             goOn.countDown();
 
-            assertEquals(503, validated.get(20, TimeUnit.SECONDS).statusCode());
+            assertEquals(503, validated.get().statusCode());
         }
     }
 
@@ -380,24 +344,20 @@ class PurgeHandlerIT {
 
     @Test
     void aDeleteReturnsTheOutcomeOfThePurge() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             assertEquals(204, rig.send("DELETE", PATH, "").statusCode());
             assertEquals(404, rig.send("DELETE", PATH, "").statusCode());
 
             rig.cluster().holdPurges();
-            CompletableFuture<HttpResponse<String>> waiting =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH)).DELETE().build(),
-                                    HttpResponse.BodyHandlers.ofString());
+            Call waiting = rig.begin("DELETE", PATH, "");
             FakeCluster.Held held = rig.cluster().nextHeld();
             assertEquals(Purge.key(KEY), held.purge());
             rig.get(PATH);
             assertEquals(false, waiting.isDone(), "no answer before the order is in force");
             held.answer().accept(new Cluster.Outcome.Done(99, true));
-            assertEquals(204, waiting.get(20, TimeUnit.SECONDS).statusCode());
+            assertEquals(204, waiting.get().statusCode());
         }
     }
 
@@ -409,8 +369,8 @@ class PurgeHandlerIT {
         "REJECTED, Nothing was changed",
     })
     void anUnconfirmedPurgeIsReported(Cluster.Reason reason, String sentence) throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(reason, "it failed"));
             List<HttpResponse<String>> answers =
                     List.of(
@@ -428,19 +388,12 @@ class PurgeHandlerIT {
 
     @Test
     void anOutcomeAfterTheClientDisconnectedIsIgnored() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.cluster().holdPurges();
-            CompletableFuture<HttpResponse<String>> leaving =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH)).DELETE().build(),
-                                    HttpResponse.BodyHandlers.ofString());
+            Call leaving = rig.begin("DELETE", PATH, "");
             FakeCluster.Held held = rig.cluster().nextHeld();
-            leaving.cancel(true);
-            Await.until(
-                    () -> rig.edge().serverCounters().connectionsOpen() == 0,
-                    () -> "open: " + rig.edge().serverCounters().connectionsOpen());
+            leaving.disconnect();
             held.answer().accept(new Cluster.Outcome.Done(99, true));
 
             assertEquals("v001", rig.get(PATH).body());
@@ -449,8 +402,8 @@ class PurgeHandlerIT {
 
     @Test
     void anInvalidPurgeBodyIsRejected() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             HttpResponse<String> unknown = rig.send("POST", "/purge", "{\"kyes\":[\"a\"]}");
             assertEquals(400, unknown.statusCode());
             assertTrue(unknown.body().startsWith("Unknown field \"kyes\""), unknown.body());
@@ -468,8 +421,8 @@ class PurgeHandlerIT {
 
     @Test
     void aPurgeNeedsWriteAccess() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             String[] proxied = {"X-Forwarded-For", "192.0.2.1"};
             String[] foreign = {"Origin", "https://evil.example"};
             assertEquals(401, rig.send("POST", "/purge", "{\"all\":true}", proxied).statusCode());
@@ -480,14 +433,14 @@ class PurgeHandlerIT {
 
     @Test
     void anUnsafeRequestInvalidatesHereAtOnceAndOnPeersSoon() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             rig.get("/page");
             rig.send("POST", "/page", "x");
 
             String key = "http://127.0.0.1:" + rig.port() + "/page";
             List<Purge> soon = rig.cluster().soon();
-            Await.until(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
+            rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
             assertEquals(List.of(Purge.key(key)), soon);
             assertEquals("v003", rig.get("/page").body());
         }
@@ -495,42 +448,37 @@ class PurgeHandlerIT {
 
     @Test
     void unsafeRequestsPurgeOnlyCachedObjectsOncePerSecond() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             for (int i = 0; i < 50; i++) {
                 rig.send("POST", "/never-cached/" + i, "x");
             }
             assertEquals(List.of(), rig.cluster().soon());
-            long begin = System.nanoTime();
+
             for (int i = 0; i < 50; i++) {
                 rig.get("/page/" + i);
                 rig.send("POST", "/page/" + i, "x");
             }
             List<Purge> soon = rig.cluster().soon();
-            Await.until(
+            rig.passUntil(
                     () -> soon.stream().mapToInt(purge -> purge.names().size()).sum() == 50,
                     soon::toString);
-            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin);
-            assertTrue(soon.size() <= seconds + 2, () -> soon.size() + " in " + seconds + " s");
+            assertTrue(soon.size() <= 2, soon::toString);
         }
     }
 
     @Test
     void aPurgeDoesNotAffectOtherFills() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.start();
-                EdgeRig rig = rig(origin)) {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
             CountDownLatch hold = origin.hold();
-            CompletableFuture<HttpResponse<String>> download =
-                    rig.client()
-                            .sendAsync(
-                                    HttpRequest.newBuilder(rig.uri(PATH)).build(),
-                                    HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> origin.requests() == 1, () -> "no request to the origin");
+            Call download = rig.begin(PATH);
+            assertEquals(1, origin.requests());
             for (int i = 0; i < 20_000; i++) {
                 rig.cluster().apply(Purge.key("other/" + i));
             }
             hold.countDown();
-            assertEquals("v001", download.get(20, TimeUnit.SECONDS).body());
+            assertEquals("v001", download.get().body());
             assertTrue(EdgeRig.status(rig.get(PATH)).contains("; hit"));
         }
     }

@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.insight.MissReason;
-import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.edge.traffic.Outcome;
 import io.neurocache.edge.traffic.RouteTraffic;
 import io.neurocache.edge.traffic.TrafficRecorder;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the edge counts of its requests. */
-class TrafficIT {
+class TrafficTest {
     @TempDir Path folder;
 
     private static void respond(Conversation.Request request, Conversation with)
@@ -39,14 +38,14 @@ class TrafficIT {
         with.send("HTTP/1.1 " + status + "\r\n" + more + "Content-Length: 2\r\n\r\nok");
     }
 
-    private static RouteTraffic traffic(EdgeRig rig) {
+    private static RouteTraffic traffic(VirtualEdge rig) {
         return TrafficRecorder.sum(rig.edge().traffic().routes());
     }
 
     @Test
     void eachRequestHasAnOutcomeAndEachMissAReason() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(TrafficIT::respond));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(TrafficTest::respond));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/cache/a");
             rig.get("/cache/a");
             rig.send("DELETE", "/cache/a", "");
@@ -59,7 +58,7 @@ class TrafficIT {
             rig.get("/language", "Accept-Language", "de");
             rig.get("/broken");
             rig.get("/health");
-            Await.until(() -> traffic(rig).requests() == 11, () -> "" + traffic(rig).requests());
+            assertEquals(11, traffic(rig).requests());
             Map<String, Long> outcomes = new TreeMap<>();
             for (Outcome outcome : Outcome.values()) {
                 outcomes.put(outcome.text(), traffic(rig).requests(outcome));
@@ -78,7 +77,7 @@ class TrafficIT {
                             MissReason.VARIANT, 1L,
                             MissReason.EVICTED, 0L),
                     rig.edge().traffic().misses());
-            OriginStats stats = rig.edge().originStats(origin.address());
+            OriginStats stats = rig.originStats(origin.address());
             assertEquals(9, stats.calls());
             assertEquals(1, stats.errors());
             assertEquals(9, stats.latencies().count());
@@ -88,12 +87,12 @@ class TrafficIT {
 
     @Test
     void anOriginThatIsKilledHasAnOutageUntilItResponds() throws Exception {
-        FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("hello"));
-        try (EdgeRig rig = EdgeRig.start(folder, origin)) {
+        FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok("hello"));
+        try (VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             origin.close();
             assertEquals(502, rig.get("/b").statusCode());
-            OriginStats stats = rig.edge().originStats(origin.address());
+            OriginStats stats = rig.originStats(origin.address());
             OriginStats.Outage outage = stats.outage();
             assertNotNull(outage);
             assertEquals("connection refused", outage.reason());

@@ -7,6 +7,7 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests and responses that bypass the cache. */
-class PassedIT {
+class PassedTest {
     private static final String FILE = "0123456789".repeat(20_000);
 
     @TempDir Path folder;
@@ -43,9 +44,9 @@ class PassedIT {
     @ValueSource(strings = {"/no-store", "/larger-than-max-body"})
     void uncacheableKeysForwardRangesAndConditions(String path) throws Exception {
         Limits limits = Limits.DEFAULTS.with(Limit.MAX_BODY, 100_000);
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(PassedIT::answer));
-                EdgeRig rig =
-                        EdgeRig.start(
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(PassedTest::answer));
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 EdgeRig.routes(origin.address()),
                                 limits,

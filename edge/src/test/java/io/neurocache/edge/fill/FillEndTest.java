@@ -1,36 +1,29 @@
 package io.neurocache.edge.fill;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The ways a fill can end. Closing each {@link EdgeRig} checks that nothing has leaked. */
-class FillEndIT {
+/** The ways a fill can end. Closing each {@link VirtualEdge} checks that nothing has leaked. */
+class FillEndTest {
     /** Stale as soon as it is stored. */
     private static final String STALE =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nAge: 9\r\nETag: \"first\"\r\n"
@@ -39,16 +32,10 @@ class FillEndIT {
     @TempDir Path folder;
 
     /** Sends a request, reads the start of the response and disconnects. */
-    private static void disconnectEarly(EdgeRig rig, String path) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), rig.port())) {
-            String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-            assertEquals("HTTP/1.1 200", text(socket.getInputStream().readNBytes(12)));
-        }
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, ISO_8859_1);
+    private static void disconnectEarly(VirtualEdge rig, String path) throws IOException {
+        Call download = rig.begin(path);
+        assertEquals("begin", download.read(5));
+        download.disconnect();
     }
 
     @Test
@@ -59,14 +46,12 @@ class FillEndIT {
                     with.send("Content-Length: 1000000000\r\n\r\nbegin");
                     with.awaitEnd();
                 });
-        try (FakeOrigin origin = FakeOrigin.start(endless);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(endless);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             for (int i = 0; i < 20; i++) {
                 disconnectEarly(rig, "/private/" + i);
             }
-            Await.until(
-                    () -> origin.openConnections() == 0,
-                    () -> "open at the origin: " + origin.openConnections());
+            assertEquals(0, origin.openConnections());
         }
     }
 
@@ -82,8 +67,8 @@ class FillEndIT {
                         with.awaitEnd();
                     }
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals("old", rig.get("/a").body());
             for (int i = 0; i < 5; i++) {
                 assertEquals(200, rig.send("HEAD", "/a", "").statusCode());
@@ -99,8 +84,8 @@ class FillEndIT {
                                 request.field("If-None-Match") == null
                                         ? STALE
                                         : "HTTP/1.1 304 Not Modified\r\nETag: \"other\"\r\n\r\n"));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             for (int i = 0; i < 3; i++) {
                 assertEquals("old", rig.get("/a").body());
             }
@@ -118,8 +103,8 @@ class FillEndIT {
                     with.send("Repr-Digest: " + digestOfZeros + "\r\n");
                     with.send("Content-Length: 7\r\n\r\ndamaged");
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertThrows(IOException.class, () -> rig.get("/a"));
         }
     }
@@ -127,18 +112,19 @@ class FillEndIT {
     /** Each interim response restarts the route's response-timeout. */
     @Test
     void anOriginThatSendsOnlyInterimResponsesTimesOut() throws Exception {
-        CountDownLatch givenUp = new CountDownLatch(1);
+
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
-                    for (int i = 0; i < 8 && !givenUp.await(400, TimeUnit.MILLISECONDS); i++) {
+                    for (int i = 0; i < 8; i++) {
+                        with.pause(Duration.ofMillis(400));
                         with.send("HTTP/1.1 102 Processing\r\n\r\n");
                     }
                     with.send("HTTP/1.1 204 No Content\r\n\r\n");
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, withTimeout(origin, Duration.ofMillis(600)))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, withTimeout(origin, Duration.ofMillis(600)))) {
             assertEquals(504, rig.get("/a").statusCode());
-            givenUp.countDown();
         }
     }
 
@@ -159,20 +145,15 @@ class FillEndIT {
                     with.send("9\r\ndata: 1\n\n\r\n");
                     with.awaitEnd();
                 });
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            HttpRequest request = HttpRequest.newBuilder(rig.uri("/events")).build();
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             for (int reader = 1; reader <= 3; reader++) {
-                HttpResponse<InputStream> events =
-                        rig.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
-                try (InputStream body = events.body()) {
-                    assertEquals("data: 1\n\n", text(body.readNBytes(9)));
-                }
+                Call events = rig.begin("/events");
+                assertEquals("data: 1\n\n", events.read(9));
+                events.disconnect();
                 assertEquals(reader, origin.requests().size());
             }
-            Await.until(
-                    () -> origin.openConnections() == 0,
-                    () -> "open at the origin: " + origin.openConnections());
+            assertEquals(0, origin.openConnections());
         }
     }
 
@@ -185,31 +166,28 @@ class FillEndIT {
                     if (request != null && request.field("If-None-Match") == null) {
                         with.send(STALE);
                     } else if (request != null) {
-                        assertTrue(bothWait.await(20, TimeUnit.SECONDS));
+                        with.await(bothWait);
                         with.reset();
                     }
                 };
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig =
-                        EdgeRig.start(
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 EdgeRig.routes(origin.address()),
                                 edge -> new FakeCluster(edge::apply))) {
             rig.get("/a");
             // Without a lease it may have been purged, so it must not replace an error.
             rig.cluster().loseLease(0);
-            HttpRequest request = HttpRequest.newBuilder(rig.uri("/a")).build();
-            var first = rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
-            Await.until(() -> origin.requests().size() == 2, () -> "no request to the origin");
+            var first = rig.begin("/a");
+            assertEquals(2, origin.requests().size());
             rig.cluster().regainLease();
-            var second = rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
-            Await.until(
-                    () -> rig.edge().counters().collapsed.sum() == 1,
-                    () -> "the second request is not waiting");
+            var second = rig.begin("/a");
+            assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
 
-            assertEquals(502, first.get(20, TimeUnit.SECONDS).statusCode());
-            assertEquals("old", second.get(20, TimeUnit.SECONDS).body());
+            assertEquals(502, first.get().statusCode());
+            assertEquals("old", second.get().body());
         }
     }
 }

@@ -4,23 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The response to one client reaches only those for whom the origin would have sent it, too. */
-class SharingIT {
+class SharingTest {
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
     private static final String STALE = "Cache-Control: max-age=0\r\nETag: \"1\"";
     private static final String CORS = "Access-Control-Allow-Origin";
@@ -44,8 +41,8 @@ class SharingIT {
                                 request.field("X-Acme-Pass") == null
                                         ? response("401 Unauthorized", OLD, "")
                                         : response("200 OK", OLD, "private"));
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals("private", rig.get("/file", "X-Acme-Pass", "secret").body());
             assertEquals(401, rig.get("/file").statusCode());
         }
@@ -53,8 +50,9 @@ class SharingIT {
 
     @Test
     void visitorsWithAnalyticsCookiesShareStaticFiles() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(response("200 OK", OLD, "a")));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(FakeOrigin.always(response("200 OK", OLD, "a")));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a.css", "Cookie", "_ga=GA1.1.1; _fbp=fb.1.1", "Sec-Fetch-Dest", "style");
             assertEquals("a", rig.get("/a.css", "Cookie", "_ga=GA1.1.2").body());
             assertEquals(1, origin.requests().size());
@@ -63,8 +61,8 @@ class SharingIT {
 
     @Test
     void aSharedRequestHasNoFieldsAboutABody() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("page"));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok("page"));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             String[] fields = {"Content-Type", "application/grpc", "Content-Encoding", "gzip"};
             assertEquals("page", rig.get("/", fields).body());
             assertNull(origin.requests().getFirst().field("Content-Type"));
@@ -78,20 +76,18 @@ class SharingIT {
         Conversation.Answer answer =
                 (request, with) -> {
                     if ("bad".equals(request.field("User-Agent"))) {
-                        joined.await();
+                        with.await(joined);
                         with.reset();
                     } else {
                         with.send(response("200 OK", OLD, "page"));
                     }
                 };
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
-                EdgeRig rig = EdgeRig.start(folder, origin);
-                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<HttpResponse<String>> bad =
-                    clients.submit(() -> rig.get("/", "User-Agent", "bad"));
-            Await.until(() -> origin.requests().size() == 1, () -> "no fetch");
-            Future<HttpResponse<String>> good = clients.submit(() -> rig.get("/"));
-            Await.until(() -> rig.edge().inspector().inUse().waiting() == 2, () -> "not joined");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Call bad = rig.begin("GET", "/", "", "User-Agent", "bad");
+            assertEquals(1, origin.requests().size());
+            Call good = rig.begin("/");
+            assertEquals(2, rig.edge().inspector().inUse().waiting());
             joined.countDown();
             assertEquals(502, bad.get().statusCode());
             assertEquals("page", good.get().body());
@@ -108,8 +104,8 @@ class SharingIT {
                                         : notModified(
                                                 "Cache-Control: max-age=600\r\n"
                                                         + (CORS + ": " + request.field("Origin"))));
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/font");
             HttpResponse<String> own = rig.get("/font", "Origin", "https://evil.example");
             assertEquals(Optional.of("https://evil.example"), own.headers().firstValue(CORS));
@@ -124,24 +120,22 @@ class SharingIT {
                 (request, with) -> {
                     String user = Objects.requireNonNullElse(request.field("Referer"), "guest");
                     if (request.field("If-None-Match") != null) {
-                        joined.await();
+                        with.await(joined);
                         with.send(notModified("Cache-Control: max-age=600"));
                     } else {
                         String vary = request.field("DNT") == null ? "Referer" : "DNT";
                         with.send(response("200 OK", STALE + "\r\nVary: " + vary, user));
                     }
                 };
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(answer));
-                EdgeRig rig = EdgeRig.start(folder, origin);
-                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/", "Referer", "alice");
             // Fills are told apart by the fields of the latest variant, which both below lack.
             rig.get("/", "DNT", "1");
-            Future<HttpResponse<String>> alice =
-                    clients.submit(() -> rig.get("/", "Referer", "alice"));
-            Await.until(() -> origin.requests().size() == 3, () -> "no validation");
-            Future<HttpResponse<String>> bob = clients.submit(() -> rig.get("/", "Referer", "bob"));
-            Await.until(() -> rig.edge().inspector().inUse().waiting() == 2, () -> "not joined");
+            Call alice = rig.begin("GET", "/", "", "Referer", "alice");
+            assertEquals(3, origin.requests().size());
+            Call bob = rig.begin("GET", "/", "", "Referer", "bob");
+            assertEquals(2, rig.edge().inspector().inUse().waiting());
             joined.countDown();
             assertEquals("alice", alice.get().body());
             assertEquals("bob", bob.get().body());

@@ -1,30 +1,27 @@
 package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
-import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Origins that are slow, silent or unreachable. */
-class OutageIT {
+class OutageTest {
     private static final String HEAD =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nAge: 9\r\nETag: \"e\"\r\n";
 
@@ -47,43 +44,43 @@ class OutageIT {
                         with.send(HEAD + "Content-Length: 3\r\n\r\nold");
                     } else {
                         revalidations.incrementAndGet();
-                        assertTrue(back.await(20, TimeUnit.SECONDS));
+                        with.await(back);
                         with.send(HEAD + "Content-Length: 3\r\n\r\nnew");
                     }
                 };
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a");
             rig.get("/b");
             assertEquals(502, rig.get("/gone").statusCode());
-            // Several times, until one request has reached the origin, which sends nothing.
-            Await.until(
-                    () -> {
-                        assertEquals("old", body(rig, "/a"));
-                        assertEquals("old", body(rig, "/b"));
-                        return revalidations.get() > 0;
-                    },
+            // The origin sends nothing, but nobody waits for it.
+            Instant before = rig.now();
+            assertEquals("old", body(rig, "/a"));
+            assertEquals("old", body(rig, "/b"));
+            assertEquals(before, rig.now());
+            rig.passUntil(
+                    () -> body(rig, "/a").equals("old") && revalidations.get() > 0,
                     () -> "requests: " + origin.requests().size());
             back.countDown();
-            Await.until(() -> body(rig, "/a").equals("new"), () -> "no request checks the origin");
+            rig.passUntil(
+                    () -> body(rig, "/a").equals("new"), () -> "no request checks the origin");
         }
     }
 
     @Test
     void nothingIsPrefetchedFromAFailingOrigin() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each((_, with) -> with.reset()));
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.reset()));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals(502, rig.get("/a").statusCode());
             int requests = origin.requests().size();
             rig.edge().prefetch(List.of("b", "c"));
-            Await.until(
-                    () -> rig.edge().counters().prefetchesDropped.sum() == 2,
-                    () -> "requests: " + origin.requests().size());
+            rig.settle();
+            assertEquals(2, rig.edge().counters().prefetchesDropped.sum());
             assertEquals(requests, origin.requests().size());
         }
     }
 
-    private static String body(EdgeRig rig, String path) {
+    private static String body(VirtualEdge rig, String path) {
         try {
             return rig.get(path).body();
         } catch (Exception failed) {
@@ -96,13 +93,13 @@ class OutageIT {
         CountDownLatch done = new CountDownLatch(1);
         FakeOrigin.Script waits =
                 FakeOrigin.each((request, with) -> {
-                    assertTrue(done.await(20, TimeUnit.SECONDS));
+                    with.await(done);
                     with.send("HTTP/1.1 204 No Content\r\n\r\n");
                 });
-        try (FakeOrigin slow = FakeOrigin.start(waits);
-                FakeOrigin quick = FakeOrigin.start(FakeOrigin.ok("quick"));
-                EdgeRig rig =
-                        EdgeRig.start(
+        try (FakeOrigin slow = FakeOrigin.inMemory(waits);
+                FakeOrigin quick = FakeOrigin.inMemory(FakeOrigin.ok("quick"));
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(
                                         List.of(
@@ -112,19 +109,17 @@ class OutageIT {
                                                 Rule.of(Glob.of("**"), List.of(quick.address())))),
                                 Limits.DEFAULTS.with(Limit.MAX_FILLS, 20),
                                 EdgeRig.SLAB_BYTES)) {
-            List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
+            List<Call> answers = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
-                HttpRequest request = HttpRequest.newBuilder(rig.uri("/slow/" + i)).build();
-                answers.add(rig.client().sendAsync(request, HttpResponse.BodyHandlers.ofString()));
+                answers.add(rig.begin("/slow/" + i));
             }
-            Await.until(
-                    () -> slow.requests().size() == 30, () -> "sent: " + slow.requests().size());
+            assertEquals(30, slow.requests().size());
             for (int i = 0; i < 10; i++) {
                 assertEquals("quick", rig.get("/quick/" + i).body());
             }
             done.countDown();
-            for (CompletableFuture<HttpResponse<String>> answer : answers) {
-                assertEquals(204, answer.get(20, TimeUnit.SECONDS).statusCode());
+            for (Call answer : answers) {
+                assertEquals(204, answer.get().statusCode());
             }
         }
     }

@@ -1,0 +1,34 @@
+package io.neurocache.edge.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.AttributeKey;
+import io.neurocache.edge.exchange.ExchangeHandler;
+import java.net.InetAddress;
+
+/** The HTTP/1.1 server for channels that are no sockets. Confined to its event loop. */
+public final class MemoryServer {
+    private static final int MAX_RELAYS = 1024;
+
+    private final ServerContext context;
+
+    /** Creates a server without deadlines for its clients, because those follow real time. */
+    public MemoryServer(ServerOptions options, EventLoop loop, ExchangeHandler handler) {
+        var counters = new ServerCounters();
+        var memory = new MemoryBudget(options.limits(), loop, counters, MAX_RELAYS);
+        context = new ServerContext(options, loop, handler, counters, memory);
+        context.stopTicks();
+    }
+
+    /** Serves a registered channel, as a connection of the node's own user. */
+    public void accept(Channel channel) {
+        channel.attr(AttributeKey.<Boolean>valueOf(SocketOwner.class, "isOwn")).set(true);
+        channel.pipeline()
+                .addLast(new TcpGuard(context, channel, InetAddress.getLoopbackAddress()));
+        new ProtocolPipelines(context).addHttp1(channel.pipeline(), false);
+    }
+
+    public MemoryBudget memory() {
+        return context.memory;
+    }
+}

@@ -1,0 +1,253 @@
+package io.neurocache.edge.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.edge.EdgeConfig;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.OriginPool;
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.PeerPool;
+import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.eviction.EvictionPolicy;
+import io.neurocache.edge.eviction.LruPolicy;
+import io.neurocache.edge.eviction.ObjectWords;
+import io.neurocache.edge.insight.CacheInspector;
+import io.neurocache.edge.server.MemoryServer;
+import io.neurocache.edge.server.ServerOptions;
+import io.neurocache.edge.testing.EdgeRig.PurgeExecutor;
+import io.neurocache.slab.SlabConfig;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The real edge without sockets, in virtual time: its HTTP/1.1 server, its cache, its slab and its
+ * client for origins, which must be {@link FakeOrigin#inMemory}. {@link EdgeRig} is its counterpart
+ * for other protocols, TLS and peers.
+ *
+ * <p>When a method returns, everything has happened that can happen without time passing, also in
+ * the background. So a test does not depend on the speed of the machine, and does not wait.
+ *
+ * <p>Confined to the test's thread.
+ */
+public final class VirtualEdge implements AutoCloseable {
+    private static final int PORT = 8080;
+    private static final Instant FIRST_START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Duration RESTART = Duration.ofSeconds(1);
+
+    private final VirtualTime time = new VirtualTime();
+    private final Path lastStop;
+    private final LoopEnvironment environment;
+    private final OriginPool origins;
+    private final PeerPool peers;
+    private final Cluster cluster;
+    private final EdgeCore edge;
+    private final MemoryServer server;
+
+    /** Starts an edge that routes every path to one origin. */
+    public static VirtualEdge start(Path folder, FakeOrigin origin) throws IOException {
+        return start(folder, EdgeRig.routes(origin.address()));
+    }
+
+    public static VirtualEdge start(Path folder, Routes routes) throws IOException {
+        return start(folder, routes, Limits.DEFAULTS, EdgeRig.SLAB_BYTES);
+    }
+
+    public static VirtualEdge start(Path folder, Routes routes, Limits limits, long slabBytes)
+            throws IOException {
+        return new VirtualEdge(folder, routes, limits, slabBytes, null, LruPolicy::new);
+    }
+
+    /** Starts an edge in a cluster that the test controls. */
+    public static VirtualEdge start(
+            Path folder, Routes routes, Function<PurgeExecutor, Cluster> cluster)
+            throws IOException {
+        return start(folder, routes, Limits.DEFAULTS, EdgeRig.SLAB_BYTES, cluster);
+    }
+
+    public static VirtualEdge start(
+            Path folder,
+            Routes routes,
+            Limits limits,
+            long slabBytes,
+            Function<PurgeExecutor, Cluster> cluster)
+            throws IOException {
+        return new VirtualEdge(folder, routes, limits, slabBytes, cluster, LruPolicy::new);
+    }
+
+    /** Starts a standalone edge with an eviction policy. */
+    public static VirtualEdge startKeeping(
+            Path folder, Routes routes, Function<ObjectWords, EvictionPolicy> policy)
+            throws IOException {
+        return new VirtualEdge(folder, routes, Limits.DEFAULTS, EdgeRig.SLAB_BYTES, null, policy);
+    }
+
+    private VirtualEdge(
+            Path folder,
+            Routes routes,
+            Limits limits,
+            long slabBytes,
+            @Nullable Function<PurgeExecutor, Cluster> clusterOf,
+            Function<ObjectWords, EvictionPolicy> policy)
+            throws IOException {
+        lastStop = folder.resolve("last-stop");
+        Instant start =
+                Files.exists(lastStop)
+                        ? Instant.parse(Files.readString(lastStop)).plus(RESTART)
+                        : FIRST_START;
+        environment = new LoopEnvironment(time.loop(), start, new SplittableRandom(1));
+        origins =
+                new OriginPool(
+                        time.loop(), () -> new MemoryChannel(time), OriginOptions.defaults());
+        peers =
+                new PeerPool(
+                        time.loop(),
+                        () -> {
+                            throw new AssertionError("peers need the sockets of an EdgeRig");
+                        },
+                        PeerOptions.defaults());
+        PurgeExecutor executor = (index, purge) -> edge().apply(index, purge);
+        // The index is higher than any that an earlier edge in this folder has reached.
+        cluster =
+                clusterOf == null
+                        ? new StandaloneCluster(executor::apply, 1000 * start.toEpochMilli())
+                        : clusterOf.apply(executor);
+        EdgeConfig config = EdgeRig.config(folder, limits);
+        edge =
+                new EdgeCore(
+                        config,
+                        new EdgeCore.Storage(
+                                SlabConfig.of(folder.resolve("slab"), slabBytes), policy),
+                        new EdgeCore.Outside(environment, time.loop(), origins, peers),
+                        cluster,
+                        new LocalCatalog(cluster),
+                        EdgeObservers.NONE);
+        edge.activate(routes);
+        server =
+                new MemoryServer(
+                        ServerOptions.on(config.listen()).withResponseListener(edge.traffic()),
+                        time.loop(),
+                        edge.serve(EdgeRig.CERTIFICATE.peerKey(), EdgeRig.noOperations()));
+    }
+
+    public EdgeCore edge() {
+        return edge;
+    }
+
+    public OriginStats originStats(OriginAddress address) {
+        return origins.stats(address);
+    }
+
+    /** Returns the cluster that the test controls. */
+    public FakeCluster cluster() {
+        return (FakeCluster) cluster;
+    }
+
+    /** Returns the port in the Host field of requests. */
+    public int port() {
+        return PORT;
+    }
+
+    /** Returns the time of the edge's wall clock. */
+    public Instant now() {
+        return environment.instant();
+    }
+
+    /** See {@link EdgeRig#expectPeer}. */
+    public String expectPeer(long routeIdentity) {
+        return EdgeRig.expectPeer(edge, routeIdentity);
+    }
+
+    public HttpResponse<String> get(String path, String... fields) throws IOException {
+        return begin("GET", path, "", fields).get();
+    }
+
+    public HttpResponse<String> send(String method, String path, String body, String... fields)
+            throws IOException {
+        return begin(method, path, body, fields).get();
+    }
+
+    /** Sends a GET request without waiting for its response. */
+    public Call begin(String path) {
+        return begin("GET", path, "");
+    }
+
+    /**
+     * Sends a request without waiting for its response.
+     *
+     * @param fields names and values in turn
+     */
+    public Call begin(String method, String path, String body, String... fields) {
+        byte[] content = body.getBytes(UTF_8);
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < fields.length; i += 2) {
+            lines.add(fields[i] + ": " + fields[i + 1]);
+        }
+        if (content.length > 0 || method.equals("PUT") || method.equals("POST")) {
+            lines.add("Content-Length: " + content.length);
+        }
+        return call(EdgeRig.head(method, "127.0.0.1:" + PORT, path, lines), content);
+    }
+
+    /** See {@link EdgeRig#ask}. */
+    public String ask(String method, String host, String target, String... fields)
+            throws IOException {
+        return call(EdgeRig.head(method, host, target, List.of(fields)), new byte[0]).raw();
+    }
+
+    private Call call(String head, byte[] content) {
+        MemoryChannel channel = new MemoryChannel(time);
+        var _ = time.loop().register(channel);
+        server.accept(channel);
+        return new Call(channel.accepted(), head, content);
+    }
+
+    /** Lets happen what needs no time, such as the effects of a purge or of an opened latch. */
+    public void settle() {
+        time.settle();
+    }
+
+    /** Lets time pass. */
+    public void pass(Duration duration) {
+        time.pass(duration);
+    }
+
+    /** Lets time pass until a condition holds, or fails with the state after ten minutes. */
+    public void passUntil(BooleanSupplier condition, Supplier<String> state) {
+        time.until(condition, state);
+    }
+
+    /** Stops the edge. Fails the test if a request has leaked anything. */
+    @Override
+    public void close() throws IOException {
+        try (edge) {
+            // Not after a timeout, which would release what has leaked.
+            time.settle();
+            assertEquals(CacheInspector.InUse.NOTHING, edge.inspector().inUse());
+            assertEquals(0, origins.counters().holding(), "calls to origins left over");
+        } finally {
+            origins.close();
+            peers.close();
+            time.end();
+        }
+        assertEquals(0, server.memory().usedBytes(), "bytes left in the memory budget");
+        Files.writeString(lastStop, now().toString());
+    }
+}
