@@ -136,7 +136,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         store =
                 ResponseStore.open(
                         storage.slab(), storage.policy(), observers.evictions(), counters);
-        objects = new StoredObjects(store, counters, limits.maxVariants(), environment);
+        objects =
+                new StoredObjects(
+                        store, cluster.activePurges(), counters, limits.maxVariants(), environment);
         responses = new SyntheticResponses(clock);
         gate = new RouteGate(responses, environment);
         upstreams =
@@ -235,7 +237,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     public ExchangeHandler serve(PeerKey key, ExchangeHandler operations) {
         Check.state(!isServing, "the edge is already serving");
         upstreams.replaceKey(key);
-        objects.startSweeper(cluster.activePurges());
+
+        objects.startScrubber();
         isServing = true;
         return handler(accessControl, operations);
     }
@@ -303,20 +306,24 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         }
     }
 
-    /**
-     * Returns the log index up to which the slab needs no purges any more: named keys are removed,
-     * the space of other purged objects is freed, and objects that must be revalidated are marked
-     * as such in the slab. A restart with this slab can skip all purges up to this index. The edge
-     * advances it in the background. It may return a lower index than before; the higher one
-     * remains valid. Before the edge serves it is 0.
-     */
-    public long purgeCheckpoint() {
-        if (!isServing) {
-            return 0;
-        }
-        // Read first: purges applied by then are in the table that is checked next.
-        long appliedIndex = cluster.appliedIndex();
-        return objects.settledIndex(cluster.activePurges(), appliedIndex);
+    @Override
+    public long attach(long owner, long appliedIndex, long lastIndex) {
+        return objects.attach(owner, appliedIndex, lastIndex);
+    }
+
+    @Override
+    public void applied(long index) {
+        objects.applied(index);
+    }
+
+    @Override
+    public long objectCount() {
+        return storage().objects();
+    }
+
+    @Override
+    public void discardBefore(long index) {
+        objects.discardBefore(index);
     }
 
     /** May be called as soon as the edge is open. */

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *                reload origins.yaml, the certificate, and the Raft port's secret and certificate;
  *                all or nothing
  *   every hour   renew development certificates that expire soon, read certificate files again
- *   every 10 s   release unused heap, save the purge checkpoint, use certificates that arrived
+ *   every 10 s   release unused heap, save what eviction has learned, use certificates that arrived
  *   SIGTERM      /health returns 503 -> wait drain-delay -> stop accepting -> finish requests in
  *                flight, at most 30 s -> {@link Node#close} -> exit 0
  *                during startup: exit 0 immediately; the next start recovers as after a crash
@@ -232,7 +232,7 @@ public final class Daemon {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
                     heap.trimIfIdle();
-                    checkpoint(service);
+                    service.checkpoint();
                 }
                 service.refreshTokens();
                 ClusterConfig.Version next = service.newClusterConfig(shared.number());
@@ -251,15 +251,6 @@ public final class Daemon {
                 // None of these tasks is a reason to stop a node that serves.
                 LOG.error("internal error in a maintenance task, the node keeps running", e);
             }
-        }
-    }
-
-    private static void checkpoint(Service service) {
-        try {
-            service.checkpoint();
-        } catch (IOException e) {
-            // Without it the next start has to revalidate more objects.
-            LOG.warn("cannot save the purge checkpoint: {}", e.getMessage());
         }
     }
 

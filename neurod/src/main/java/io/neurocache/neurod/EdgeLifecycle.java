@@ -7,14 +7,11 @@ import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.ServerCertificates;
-import io.neurocache.neurod.cluster.PurgeCheckpoint;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
-import io.neurocache.neurod.cluster.SlabOwner;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.RecoveryReport;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -49,13 +46,12 @@ final class EdgeLifecycle {
                         .withAuthorities(
                                 authorities.isEmpty() ? List.of() : List.of(Path.of(authorities)));
         try {
-            new SlabOwner(data.slabFile(), data.raft()).discardForeignSlab();
+
             Edge edge =
                     Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
             report(edge.recovery());
             return edge;
-        } catch (StorageException e) {
-            throw DataDirectory.unusableRaftData(e);
+
         } catch (IOException e) {
             throw new StartException(
                     "cannot open the slab: " + DataDirectory.reason(e),
@@ -80,12 +76,10 @@ final class EdgeLifecycle {
         }
     }
 
-    static void close(Edge edge, EvictionManager eviction, PurgeCheckpoint purgeCheckpoint)
-            throws IOException {
-        long settledIndex = edge.purgeCheckpoint();
+    static void close(Edge edge, EvictionManager eviction) throws IOException {
+
         edge.close();
         eviction.save();
-        purgeCheckpoint.saveClosed(settledIndex);
     }
 
     /**

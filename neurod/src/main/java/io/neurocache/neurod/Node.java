@@ -18,11 +18,9 @@ import io.neurocache.neurod.cluster.CacheUpdates;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterTokens;
 import io.neurocache.neurod.cluster.EdgeMembership;
-import io.neurocache.neurod.cluster.PurgeCheckpoint;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
-import io.neurocache.neurod.cluster.SlabOwner;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
@@ -65,7 +63,6 @@ import org.jspecify.annotations.Nullable;
 record Node(
         Settings settings,
         EvictionManager eviction,
-        PurgeCheckpoint purgeCheckpoint,
         Edge edge,
         ClusterServer raft,
         EdgeMembership membership,
@@ -117,8 +114,8 @@ record Node(
             Edge edge =
                     EdgeLifecycle.open(
                             settings, config, data, eviction, cluster, catalog, observers);
-            PurgeCheckpoint purgeCheckpoint = PurgeCheckpoint.in(data.slab());
-            open.add("edge", () -> EdgeLifecycle.close(edge, eviction, purgeCheckpoint));
+
+            open.add("edge", () -> EdgeLifecycle.close(edge, eviction));
 
             EdgeMembership membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
 
@@ -129,14 +126,13 @@ record Node(
                             cluster,
                             membership,
                             edge,
-                            purgeCheckpoint.load(),
                             (index, purge, found) -> {
                                 tokens.purged(purge);
                                 events.purged(index, purge, found);
                             });
             startRaft(settings, raft, events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
-            new SlabOwner(data.slabFile(), data.raft()).claim();
+
             CertificateManager certificateManager =
                     new CertificateManager(raft, data.tls(), Clock.systemUTC());
             open.add("certificate manager", certificateManager::close);
@@ -190,7 +186,6 @@ record Node(
                     new Node(
                             settings,
                             eviction,
-                            purgeCheckpoint,
                             edge,
                             raft,
                             membership,
@@ -394,9 +389,8 @@ record Node(
     }
 
     @Override
-    public void checkpoint() throws IOException {
+    public void checkpoint() {
         eviction.saveIfDue();
-        purgeCheckpoint.save(edge.purgeCheckpoint());
     }
 
     @Override

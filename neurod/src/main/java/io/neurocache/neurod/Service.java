@@ -58,7 +58,7 @@ public interface Service extends AutoCloseable {
     void reportClusterConfig(long version, String problem);
 
     /** Saves state that speeds up the next start; called every few seconds. */
-    void checkpoint() throws IOException;
+    void checkpoint();
 
     /** Makes {@code /health} return 503 from now on. Everything else keeps working. */
     void announceStop();

@@ -36,6 +36,12 @@ public final class Slab implements AutoCloseable {
     /** The maximum length of the meta bytes, unless {@link #maxHeadBytes} is lower. */
     public static final int MAX_META_BYTES = 0xff_ffff;
 
+    /** The number of {@linkplain #mark marks}. */
+    public static final int MARKS = 8;
+
+    /** What a head needs besides key and meta bytes, with a table of a few extents. */
+    private static final int HEAD_RESERVE_BYTES = 256;
+
     private static final int EPOCH_SHIFT = 40;
 
     private final MappedSlab open;
@@ -434,7 +440,7 @@ public final class Slab implements AutoCloseable {
 
     /** Returns the maximum length of key and meta bytes together, for a body with few extents. */
     public int maxHeadBytes() {
-        return store.geometry.pageBytes / 2;
+        return store.geometry.pageBytes - HEAD_RESERVE_BYTES;
     }
 
     /** Returns how full the slab is. Reads the page table. */
@@ -457,6 +463,21 @@ public final class Slab implements AutoCloseable {
      */
     public int heldObjects() {
         return store.heldObjects();
+    }
+
+    /** Returns a number that the user keeps in the superblock; 0 if it is not set or damaged. */
+    public long mark(int number) {
+        return Superblock.mark(store.mappedMemory, number);
+    }
+
+    /** Sets a mark. Each mark is confined to one thread at a time. */
+    public void setMark(int number, long value) {
+        Superblock.setMark(store.mappedMemory, number, value);
+    }
+
+    /** Writes the marks to disk. Blocks. */
+    public void forceMarks() {
+        Superblock.force(store.mappedMemory);
     }
 
     /** Writes all changed pages to disk, so that they survive a power loss. Blocks. */

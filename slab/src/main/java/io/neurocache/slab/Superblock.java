@@ -1,5 +1,6 @@
 package io.neurocache.slab;
 
+import io.neurocache.base.Check;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -21,9 +22,10 @@ import java.util.zip.CRC32C;
  *  128 epoch          the number of times the file was opened; the upper bits of sequence numbers
  *  136 clean          1 while closed properly
  *  144 code over epoch and clean
+ *  512 marks          16 bytes each: a value and its complement
  * </pre>
  *
- * <p>Confined to the thread that opens or closes the slab.
+ * <p>Confined to the thread that opens or closes the slab, except for the marks.
  */
 final class Superblock {
     static final int FORMAT_VERSION = 1;
@@ -40,6 +42,7 @@ final class Superblock {
     private static final long CLEAN = 136;
     private static final long STATE_CODE = 144;
     private static final int STATE_WORDS = 2;
+    private static final long MARKS = 512;
 
     /** The result of reading the superblock. */
     sealed interface Reading {
@@ -126,8 +129,27 @@ final class Superblock {
         }
         mappedMemory.putLongRelease(0, MAGIC);
         // After a power loss, a file with objects must not look like one of another program.
-        mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES).force();
+        force(mappedMemory);
         return new Reading.Valid(bytes.getLong(24), bytes.getLong(32));
+    }
+
+    static void force(MappedMemory mappedMemory) {
+        mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES).force();
+    }
+
+    static long mark(MappedMemory mappedMemory, int number) {
+        long value = mappedMemory.getLong(markOffset(number));
+        return value == ~mappedMemory.getLong(markOffset(number) + Long.BYTES) ? value : 0;
+    }
+
+    static void setMark(MappedMemory mappedMemory, int number, long value) {
+        mappedMemory.putLong(markOffset(number), value);
+        mappedMemory.putLong(markOffset(number) + Long.BYTES, ~value);
+    }
+
+    private static long markOffset(int number) {
+        Check.argument(number >= 0 && number < Slab.MARKS, "no such mark", number);
+        return MARKS + 2L * Long.BYTES * number;
     }
 
     private static int crc(ByteBuffer bytes) {

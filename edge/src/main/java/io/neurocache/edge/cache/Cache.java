@@ -169,8 +169,11 @@ public final class Cache {
                         directives, freshness, now, RouteRules.reuse(cacheRequest, directives));
         // Checked last, so that it covers any pause during the steps above.
         boolean leased = cluster.isLeased(found.seenIndex());
-        if (!leased && cluster.isLeased(cluster.appliedIndex())) {
-            // The lease was renewed in the meantime, perhaps with a purge that the lookup missed.
+        boolean isSwept =
+                head.asOfIndex() < cluster.activePurges().droppedIndex()
+                        && !store.isCurrent(found.handle());
+        if (isSwept || (!leased && cluster.isLeased(cluster.appliedIndex()))) {
+            // A purge that the lookup missed may have left the table, or come with a new lease.
             store.slab().release(found.handle());
             lookUp(exchange, cacheRequest, attempts);
             return;

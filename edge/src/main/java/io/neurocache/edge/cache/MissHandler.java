@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.environment.EdgeClock;
@@ -320,7 +321,10 @@ public final class MissHandler {
         }
 
         private boolean isPurged(StaleResponse held) {
-            return held.head().verdict(cluster.activePurges(), key()) == Verdict.PURGED;
+            ActivePurges purges = cluster.activePurges();
+            return held.head().verdict(purges, key()) == Verdict.PURGED
+                    || (held.head().asOfIndex() < purges.droppedIndex()
+                            && !store.isCurrent(held.handle()));
         }
 
         private void error(OriginFailure failure, int status) {

@@ -6,6 +6,7 @@ import io.neurocache.base.Budget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.environment.EdgeClock;
@@ -200,7 +201,9 @@ public final class PassThrough {
     private ResponseHead forClient(
             ResponseHead fromOrigin, CacheStatus.Reason reason, String detail) {
         Fields.Builder fields =
-                HopByHop.endToEnd(fromOrigin.fields()).toBuilder().remove(PeerRequestInfo.NAME);
+                HopByHop.endToEnd(fromOrigin.fields()).toBuilder()
+                        .remove(PeerRequestInfo.NAME)
+                        .remove(TagHashes.FIELD);
         if (!fromOrigin.fields().contains("Date")) {
             fields.add("Date", HttpDate.format(clock.millis()));
         }

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -16,6 +17,7 @@ import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,6 +77,10 @@ public final class Responder {
         if (peer == null) {
             fields.add(CacheStatus.NAME, cacheStatus.after(null));
         } else {
+            MemorySegment tags = selectedResponse.head().encodedTags();
+            if (tags.byteSize() > 0) {
+                fields.add(TagHashes.FIELD, TagHashes.fieldValue(tags));
+            }
             PeerResponseInfo info = peerResponse(selectedResponse, cacheStatus);
             fields.add(PeerRequestInfo.NAME, info.fieldValue());
             if (info.checksum().isEmpty()) {

@@ -106,7 +106,7 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
 
         /** Returns the defaults: 64 KiB, 256 lines, 16 interim responses. */
         public static Limits defaults() {
-            return new Limits(64 * 1024, 256, 16);
+            return new Limits(256 * 1024, 256, 16);
         }
     }
 

@@ -48,7 +48,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** Their windows are half of that of the connection. */
     private static final int MAX_PAUSED_STREAMS = 16;
 
-    private static final int MAX_FIELD_SECTION_BYTES = 64 << 10;
+    private static final int MAX_FIELD_SECTION_BYTES = 512 << 10;
 
     /**
      * Netty 4.2.18 keeps the entry of a stream that ended without FIN until the connection closes,

@@ -2,11 +2,12 @@ package io.neurocache.edge.coherence;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.rules.CacheKey;
-import java.util.ArrayList;
-import java.util.List;
+import java.lang.foreign.MemorySegment;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * The purges that are active on this edge. A purge is identified by the index of its log entry and
@@ -14,34 +15,55 @@ import org.jspecify.annotations.Nullable;
  * log.
  *
  * <p>Hard purges of keys are not in the table, because applying one removes the object. The table
- * has an entry for each soft-purged key, tag and prefix, and two indexes for purges of everything.
- * If it is full, it drops the oldest entries and raises a floor: objects as of before the floor are
- * {@link Verdict#PURGED}, because an origin may confirm a purged response with 304.
+ * has an entry for the hash of each soft-purged key, tag and prefix. A lookup takes time in
+ * proportion to the key, whatever the number of entries.
  *
- * <p>Purges are applied by one thread, in log order. The other methods are safe from any thread.
+ * <p>An entry is dropped only after a sweep has applied it to all stored objects, and only when its
+ * space is needed. So a verdict holds for what is in the slab. Whatever is outside, such as a
+ * response in transit, must not be older than {@link #droppedIndex}.
+ *
+ * <p>Purges are applied in log order. Safe from any thread; lookups take no lock.
  */
 public final class ActivePurges {
-    private static final int MAX_PREFIXES = 256;
+    private static final int RECENT_TAGS = 1024;
+    private static final int MEMOS = 4096;
 
     private final int maxNames;
     private final Map<Long, Epoch> names = new ConcurrentHashMap<>();
-    private volatile List<PrefixEpoch> prefixes = List.of();
+
+    /** The lengths of purged prefixes. Copied on write. */
+    private volatile BitSet prefixLengths = new BitSet();
+
     private volatile Epoch everything = Epoch.NONE;
 
-    /** Purges up to this index may have been dropped. */
-    private volatile long floor;
+    /** A ring of the latest purged tags. An entry is written before {@link #purgedTags}. */
+    private final AtomicLongArray recentTags = new AtomicLongArray(RECENT_TAGS);
 
-    /**
-     * The last purge that lookups have to consider. Written last, so that it publishes the rest.
-     */
+    private volatile long purgedTags;
+    private final AtomicReferenceArray<Memo> memos = new AtomicReferenceArray<>(MEMOS);
+
+    // The last purge of each kind, and of any. Written after the entries, which they publish.
+    private volatile long lastOfKey;
+    private volatile long lastOfPrefix;
     private volatile long last;
+
+    // The last purge before the latest sweep that began, that finished, and that was dropped.
+    private long begunIndex;
+    private long sweptIndex;
+    private volatile long droppedIndex;
+
+    // The entries that have changed since the latest sweep that began, and that finished.
+    private int sinceBegun;
+    private volatile int sinceSwept;
 
     /** The indexes of the last hard and soft purge; 0 for none. */
     private record Epoch(long hard, long soft) {
         static final Epoch NONE = new Epoch(0, 0);
 
-        Epoch with(long index, boolean isSoft) {
-            return isSoft ? new Epoch(hard, index) : new Epoch(index, soft);
+        Epoch or(Epoch other) {
+            return other.hard <= hard && other.soft <= soft
+                    ? this
+                    : new Epoch(Math.max(hard, other.hard), Math.max(soft, other.soft));
         }
 
         long latest() {
@@ -55,7 +77,8 @@ public final class ActivePurges {
         }
     }
 
-    private record PrefixEpoch(String prefix, Epoch epoch) {}
+    /** The purges of the many tags with a digest, among the first {@code purgedTags} purged. */
+    private record Memo(long digest, long purgedTags, Epoch epoch) {}
 
     /** Whether an object may be served, from best to worst. */
     public enum Verdict {
@@ -63,19 +86,14 @@ public final class ActivePurges {
         CURRENT,
         /** It is stale: validate it, or serve it where a stale response is allowed. */
         SOFT_PURGED,
-
         /** It is purged, or may be: it must be neither served nor validated. */
-        PURGED;
-
-        private Verdict or(Verdict other) {
-            return compareTo(other) >= 0 ? this : other;
-        }
+        PURGED
     }
 
     /**
      * Creates an empty table.
      *
-     * @param maxNames the maximum number of tags and soft-purged keys, at least 2
+     * @param maxNames the number of entries above which it {@linkplain #isFull is full}, at least 2
      */
     public ActivePurges(int maxNames) {
         Check.argument(maxNames >= 2, "maxNames must be at least 2", maxNames);
@@ -85,6 +103,11 @@ public final class ActivePurges {
     /** Returns the index of the last purge. Objects as of this index or later are current. */
     public long last() {
         return last;
+    }
+
+    /** Returns the index up to which purges may have been dropped. Read it after the verdict. */
+    public long droppedIndex() {
+        return droppedIndex;
     }
 
     /**
@@ -98,76 +121,175 @@ public final class ActivePurges {
         if (asOfIndex >= last) {
             return Verdict.CURRENT;
         }
-        long name = NameHashes.key(CacheKey.unconditional(key));
-        Verdict verdict = everything.of(asOfIndex).or(named(name, asOfIndex));
+        Epoch epoch = ofKey(asOfIndex, key);
         for (long tag : tags) {
-            verdict = verdict.or(named(tag, asOfIndex));
+            epoch = epoch.or(named(tag));
         }
-        for (PrefixEpoch prefix : prefixes) {
-            if (CacheKey.isCovered(key, prefix.prefix())) {
-                verdict = verdict.or(prefix.epoch().of(asOfIndex));
+        return epoch.of(asOfIndex);
+    }
+
+    /** Does the same for tags from {@link TagHashes#encode}, without looking up each of many. */
+    public Verdict verdict(long asOfIndex, String key, MemorySegment tags) {
+        Epoch ofTags = TagHashes.areMany(tags) ? ofManyTags(tags) : ofTags(tags, 0);
+        return ofKey(asOfIndex, key).or(ofTags).of(asOfIndex);
+    }
+
+    private Epoch ofKey(long asOfIndex, String key) {
+        Epoch epoch = everything;
+        if (asOfIndex < lastOfKey) {
+            epoch = epoch.or(named(NameHashes.key(CacheKey.unconditional(key))));
+        }
+        if (asOfIndex < lastOfPrefix) {
+            BitSet lengths = prefixLengths;
+            int start = CacheKey.schemeLength(key);
+            int end = Math.min(key.length(), start + lengths.length() - 1);
+            long state = NameHashes.beginPrefix(key);
+            for (int i = start; i < end; i++) {
+                state = NameHashes.next(state, key.charAt(i));
+                if (lengths.get(i + 1 - start)) {
+                    epoch = epoch.or(named(NameHashes.mixed(state)));
+                }
             }
         }
-        return asOfIndex < floor ? Verdict.PURGED : verdict;
+        return epoch;
     }
 
-    private Verdict named(long name, long asOfIndex) {
-        Epoch epoch = names.get(name);
-        return epoch == null ? Verdict.CURRENT : epoch.of(asOfIndex);
+    private Epoch ofTags(MemorySegment tags, int first) {
+        Epoch epoch = Epoch.NONE;
+        for (int i = first; i < TagHashes.words(tags); i++) {
+            epoch = epoch.or(named(TagHashes.word(tags, i)));
+        }
+        return epoch;
     }
 
-    /** Adds a purge. The caller must remove the objects of hard-purged keys itself. */
-    public void apply(long index, Purge purge) {
+    /** Considers only the tags that were purged since the last call for the same digest. */
+    private Epoch ofManyTags(MemorySegment tags) {
+        long digest = TagHashes.word(tags, 0);
+        int slot = Math.floorMod(digest, MEMOS);
+        long count = purgedTags;
+        Memo memo = memos.get(slot);
+        boolean isKnown = memo != null && memo.digest() == digest;
+        if (isKnown && memo.purgedTags() >= count) {
+            return memo.epoch();
+        }
+        Epoch epoch = isKnown ? updated(memo, count, tags) : ofTags(tags, 1);
+        memos.set(slot, new Memo(digest, count, epoch));
+        return epoch;
+    }
+
+    private Epoch updated(Memo memo, long count, MemorySegment tags) {
+        Epoch epoch = memo.epoch();
+        for (long i = memo.purgedTags(); i < count && isRecent(memo); i++) {
+            long tag = recentTags.get((int) (i % RECENT_TAGS));
+            if (TagHashes.contains(tags, tag)) {
+                epoch = epoch.or(named(tag));
+            }
+        }
+        // Again, because the ring may have been overwritten while it was read.
+        return isRecent(memo) ? epoch : ofTags(tags, 1);
+    }
+
+    private boolean isRecent(Memo memo) {
+        return purgedTags - memo.purgedTags() < RECENT_TAGS;
+    }
+
+    private Epoch named(long name) {
+        return names.getOrDefault(name, Epoch.NONE);
+    }
+
+    /**
+     * Adds a purge. The caller must remove the objects of hard-purged keys itself, and must finish
+     * a sweep before the next purge if the table {@linkplain #isFull is full}.
+     */
+    public synchronized void apply(long index, Purge purge) {
+        if (purge.isImmediate()) {
+            return;
+        }
+        Epoch epoch = purge.isSoft() ? new Epoch(0, index) : new Epoch(index, 0);
         switch (purge.target()) {
             case KEYS -> {
-                if (!purge.isSoft()) {
-                    return;
-                }
-                purge.names().forEach(key -> name(NameHashes.key(key), index, true));
+                purge.names().forEach(key -> add(NameHashes.key(key), epoch));
+                lastOfKey = index;
             }
-            case TAGS ->
-                    purge.names().forEach(tag -> name(NameHashes.tag(tag), index, purge.isSoft()));
-            case PREFIX -> prefix(purge.names().getFirst(), index, purge.isSoft());
-            case ALL -> everything = everything.with(index, purge.isSoft());
+            case TAGS -> purge.names().forEach(tag -> addTag(NameHashes.tag(tag), epoch));
+            case PREFIX -> {
+                addPrefix(purge.names().getFirst(), epoch);
+                lastOfPrefix = index;
+            }
+            case ALL -> everything = everything.or(epoch);
         }
         last = Math.max(last, index);
-    }
-
-    /** Purges all objects as of before an index, because purges up to there may be missing. */
-    public void markMissed(long index) {
-        floor = Math.max(floor, index);
-        last = Math.max(last, index);
-    }
-
-    private void name(long name, long index, boolean isSoft) {
-        if (names.size() >= maxNames && !names.containsKey(name)) {
-            dropOldestHalf();
+        if (isFull()) {
+            dropSwept();
         }
-        names.merge(name, Epoch.NONE.with(index, isSoft), (old, _) -> old.with(index, isSoft));
     }
 
-    private void dropOldestHalf() {
-        long[] latest = names.values().stream().mapToLong(Epoch::latest).sorted().toArray();
-        long median = latest[(latest.length - 1) / 2];
-        markMissed(median);
-        names.values().removeIf(epoch -> epoch.latest() <= median);
+    private void addTag(long tag, Epoch epoch) {
+        add(tag, epoch);
+        long count = purgedTags;
+        recentTags.set((int) (count % RECENT_TAGS), tag);
+        purgedTags = count + 1;
     }
 
-    private void prefix(String prefix, long index, boolean isSoft) {
-        @Nullable PrefixEpoch same = null;
-        for (PrefixEpoch other : prefixes) {
-            if (other.prefix().equals(prefix)) {
-                same = other;
-            }
+    private void addPrefix(String prefix, Epoch epoch) {
+        add(NameHashes.prefix(prefix), epoch);
+        if (!prefixLengths.get(prefix.length())) {
+            BitSet lengths = (BitSet) prefixLengths.clone();
+            lengths.set(prefix.length());
+            prefixLengths = lengths;
         }
-        Epoch epoch = (same == null ? Epoch.NONE : same.epoch()).with(index, isSoft);
-        List<PrefixEpoch> next = new ArrayList<>(prefixes);
-        next.remove(same);
-        next.add(new PrefixEpoch(prefix, epoch));
-        if (next.size() > MAX_PREFIXES) {
-            // The list is ordered by latest purge, oldest first.
-            markMissed(next.removeFirst().epoch().latest());
+    }
+
+    private void add(long name, Epoch epoch) {
+        Epoch old = named(name);
+        names.put(name, old.or(epoch));
+        sinceBegun += old.latest() <= begunIndex ? 1 : 0;
+        int unswept = sinceSwept;
+        sinceSwept = old.latest() <= sweptIndex ? unswept + 1 : unswept;
+    }
+
+    // ---- Sweeps.
+
+    /** Returns whether half of the table has been filled since the last sweep began. */
+    public synchronized boolean isSweepDue() {
+        return sinceBegun >= maxNames / 2;
+    }
+
+    /** Returns whether nearly all of the table waits for a sweep, so that publishers should. */
+    public boolean isNearlyFull() {
+        return sinceSwept > maxNames - maxNames / 8;
+    }
+
+    /** Returns whether there are too many entries. */
+    public boolean isFull() {
+        return names.size() > maxNames;
+    }
+
+    /** Records that a sweep begins to apply the purges up to now. Returns the last one's index. */
+    public synchronized long beginSweep() {
+        begunIndex = last;
+        sinceBegun = 0;
+        return begunIndex;
+    }
+
+    /** Records that no stored object needs the purges before {@link #beginSweep} anymore. */
+    public synchronized void finishSweep() {
+        sweptIndex = begunIndex;
+        sinceSwept = sinceBegun;
+    }
+
+    /** Returns whether no stored object needs any purge in the table. */
+    public synchronized boolean isSwept() {
+        return sweptIndex == last;
+    }
+
+    /** Drops the entries that no stored object needs. */
+    public synchronized void dropSwept() {
+        // First: a lookup that misses an entry must see the new index.
+        droppedIndex = sweptIndex;
+        names.values().removeIf(epoch -> epoch.latest() <= sweptIndex);
+        if (everything.latest() <= sweptIndex) {
+            everything = Epoch.NONE;
         }
-        prefixes = List.copyOf(next);
     }
 }

@@ -4,9 +4,29 @@ import java.util.List;
 
 /**
  * The cache of one edge, as the cluster changes it. Called by one thread at a time, in the order of
- * the cluster's log. No method blocks.
+ * the cluster's log. A method blocks only if it has to visit all objects.
  */
 public interface LocalCache {
+    /**
+     * Ties the stored objects to a log, before any other call. Removes those that its purges could
+     * miss: all if they were stored with another log, and those that are newer than this one.
+     *
+     * @param owner identifies the log
+     * @param appliedIndex the index after which the log will be applied
+     * @param lastIndex the index of its last entry
+     * @return the index up to which no object needs a purge, at most {@code appliedIndex}
+     */
+    long attach(long owner, long appliedIndex, long lastIndex);
+
+    /** Records that the log is applied up to an index, before objects are stored as of it. */
+    void applied(long index);
+
+    /** Returns the number of stored objects. */
+    long objectCount();
+
+    /** Removes all objects as of before an index, in place of the purges up to there. */
+    void discardBefore(long index);
+
     /**
      * Applies a purge: removes the keys it names. A purge may be applied again.
      *

@@ -19,7 +19,7 @@ public final class NameHashes {
 
     /** Returns the hash of a tag. */
     public static long tag(String tag) {
-        return mixed(fnv(tag, 0));
+        return mixed(fnv(OFFSET, tag, 0));
     }
 
     /** Returns the hashes of tags, in their order. */
@@ -32,22 +32,35 @@ public final class NameHashes {
      * schemes of a page.
      */
     public static long key(String key) {
-        return mixed(fnv(key, CacheKey.schemeLength(key)) ^ KEY_SALT);
+        return mixed(fnv(OFFSET, key, CacheKey.schemeLength(key)) ^ KEY_SALT);
     }
 
-    /** FNV-1a over the characters, low byte first. */
-    private static long fnv(String name, int from) {
-        long hash = OFFSET;
+    /** Returns the hash of a prefix as purges name it. */
+    static long prefix(String prefix) {
+        return mixed(fnv(beginPrefix(prefix), prefix, 0));
+    }
+
+    /** Returns the state before the first character of a key, after its scheme. */
+    static long beginPrefix(String key) {
+        // A prefix covers either pages or other objects: "/" is not a prefix of any URL.
+        return next(OFFSET, CacheKey.isPage(key) ? '\u0001' : '\u0002');
+    }
+
+    private static long fnv(long state, String name, int from) {
+        long hash = state;
         for (int i = from; i < name.length(); i++) {
-            char c = name.charAt(i);
-            hash = (hash ^ (c & 0xff)) * PRIME;
-            hash = (hash ^ (c >>> 8)) * PRIME;
+            hash = next(hash, name.charAt(i));
         }
         return hash;
     }
 
+    /** A step of FNV-1a, low byte first. */
+    static long next(long state, char c) {
+        return (((state ^ (c & 0xff)) * PRIME) ^ (c >>> 8)) * PRIME;
+    }
+
     /** Mixes the bits, because FNV hashes of short names have similar high bits. */
-    private static long mixed(long hash) {
+    static long mixed(long hash) {
         long z = (hash ^ (hash >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
         return z ^ (z >>> 31);

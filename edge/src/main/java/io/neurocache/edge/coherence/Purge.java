@@ -48,6 +48,11 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
         }
     }
 
+    /** Returns whether applying it removes its objects at once, so that it needs no sweep. */
+    public boolean isImmediate() {
+        return target == Target.KEYS && !isSoft;
+    }
+
     /** Returns a hard purge of one key. */
     public static Purge key(String key) {
         return new Purge(Target.KEYS, List.of(key), false);

@@ -5,6 +5,8 @@ import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -166,7 +168,16 @@ final class Fill implements OriginListener {
                         stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
                         shared.clock().nanoTime());
         this.validation =
-                stale == null ? null : new Validation(shared, request, purgeGuard, number, stale);
+                stale == null || isPurged(stale)
+                        ? null
+                        : new Validation(shared, request, purgeGuard, number, stale);
+    }
+
+    /** Detects a purge between the lookup and the creation of the guard, which sees later ones. */
+    private boolean isPurged(StaleResponse stale) {
+        return stale.head().verdict(shared.cluster().activePurges(), request.key())
+                        == Verdict.PURGED
+                || !shared.store().isCurrent(stale.handle());
     }
 
     /** Returns its sequence number. Safe from any thread. */
@@ -433,6 +444,10 @@ final class Fill implements OriginListener {
             relay(received, bodyLength, Storability.Reason.VARY);
             return;
         }
+        purgeGuard.setTags(
+                peerInfo() == null
+                        ? TagHashes.of(received.fields())
+                        : TagHashes.ofPeer(received.fields()));
         CompressionChoice choice = CompressionChoice.of(request, store, provenance, bodyLength);
         byte[] meta =
                 Validation.encode(

@@ -63,7 +63,6 @@ final class FillResponse {
         this.head = StoredHead.of(meta);
         this.length = length;
         this.body = new FillBody(shared.store(), writer, length, loop, onReaderProgress);
-        purgeGuard.setTags(head.tags());
     }
 
     Variants.Placement placement() {

@@ -1,11 +1,13 @@
 package io.neurocache.edge.fill;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.CacheObserver.ResponseKind;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Freshening;
 import io.neurocache.edge.rules.Freshness;
@@ -83,7 +85,10 @@ final class Validation implements AutoCloseable {
      */
     @Nullable Validated notModified(ResponseHead notModified, ResponseTimes responseTimes) {
         ResponseHead stored = stored();
-        if (Freshening.validatedBy(List.of(stored), notModified).isEmpty()) {
+        // The body is the old one, so its old tags still describe it.
+        purgeGuard.setTags(TagHashes.of(notModified.fields(), purgeGuard.tags()));
+        if (Freshening.validatedBy(List.of(stored), notModified).isEmpty()
+                || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
             slab().remove(stale.handle());
             return null;
         }
@@ -117,7 +122,6 @@ final class Validation implements AutoCloseable {
     /** Stores the freshened head, unless a purge has covered the response. */
     private Validated freshen(ResponseHead updated, Freshness freshness, VaryKey vary) {
         byte[] meta = encode(updated, freshness);
-        purgeGuard.setTags(StoredHead.of(meta).tags());
         long renewed = shared.variants().renew(stale.handle(), meta, request.key(), purgeGuard);
         if (renewed == Slab.NONE) {
             // Purged, replaced or no space. The response is still valid for the waiting requests.
@@ -129,7 +133,6 @@ final class Validation implements AutoCloseable {
 
     /** Returns the stored body with a head that is not stored. */
     private Validated withNewHead(byte[] meta, @Nullable VaryKey vary) {
-        purgeGuard.setTags(StoredHead.of(meta).tags());
         slab().retain(stale.handle());
         return new Validated(stale.handle(), meta, false, vary);
     }
@@ -154,6 +157,7 @@ final class Validation implements AutoCloseable {
                 head.fields().toBuilder()
                         .remove("Content-Length")
                         .remove(PeerRequestInfo.NAME)
+                        .remove(TagHashes.FIELD)
                         .set("Accept-Ranges", "bytes")
                         .build();
         return StoredHead.encode(
@@ -163,7 +167,8 @@ final class Validation implements AutoCloseable {
                 freshness,
                 purgeGuard.index(),
                 fields,
-                copies);
+                copies,
+                purgeGuard.tags());
     }
 
     @Override

@@ -111,6 +111,9 @@ public final class EdgeCounters {
     /** Purged objects freed in the background. */
     public final LongAdder swept = new LongAdder();
 
+    /** Finished visits of all objects, to apply purges. */
+    public final LongAdder sweeps = new LongAdder();
+
     /** Stored objects reported to the catalog. */
     public final LongAdder placementsReported = new LongAdder();
 

@@ -147,11 +147,4 @@ public final class CacheKey {
                 ? List.of(HTTPS + purged, HTTP + purged)
                 : List.of(purged);
     }
-
-    /** Returns whether the purge of a prefix covers a key. */
-    public static boolean isCovered(String key, String purgedPrefix) {
-        // A prefix covers either pages or other objects: "h" is not a prefix of any URL.
-        return isPage(key) == isPage(purgedPrefix)
-                && key.startsWith(purgedPrefix, schemeLength(key));
-    }
 }

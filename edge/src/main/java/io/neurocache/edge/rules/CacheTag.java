@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Parses the tags by which a response can be purged: Cache-Tag, separated by commas, Surrogate-Key,
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 public final class CacheTag {
 
     /** The maximum number of tags per response. */
-    public static final int MAX_TAGS = 128;
+    public static final int MAX_TAGS = 16_000;
 
     /** The maximum length of a tag. */
     public static final int MAX_TAG_CHARS = 256;
@@ -24,6 +25,13 @@ public final class CacheTag {
     private static final List<String> APPLICATION_FIELDS =
             List.of("X-Magento-Tags", "Cache-Tags", "X-Cache-Tags", "Purge-Cache-Tags", "xkey");
 
+    private static final List<String> ALL_FIELDS =
+            Stream.concat(Stream.of("Cache-Tag", "Surrogate-Key"), APPLICATION_FIELDS.stream())
+                    .toList();
+
+    /** Many clients and proxies reject longer fields. */
+    private static final int MAX_SENT_CHARS = 8192;
+
     private CacheTag() {}
 
     /**
@@ -31,7 +39,7 @@ public final class CacheTag {
      *
      * @param tags in order, without duplicates
      * @param dropped number of tags that were too long, had invalid characters, or exceeded the
-     *     maximum
+     *     maximum. No purge could name them, so such a response must not be stored
      */
     public record Tags(List<String> tags, int dropped) {
         /** Copies the list. */
@@ -55,6 +63,22 @@ public final class CacheTag {
             }
         }
         return new Tags(List.copyOf(reader.tags), reader.dropped);
+    }
+
+    /** Returns the fields without those of tags, if these are too long to send to clients. */
+    public static Fields withoutLongLists(Fields fields) {
+        int chars = 0;
+        for (String name : ALL_FIELDS) {
+            for (String line : fields.all(name)) {
+                chars += line.length();
+            }
+        }
+        if (chars <= MAX_SENT_CHARS) {
+            return fields;
+        }
+        Fields.Builder rest = fields.toBuilder();
+        ALL_FIELDS.forEach(rest::remove);
+        return rest.build();
     }
 
     /** Returns whether a text can be a tag. */

@@ -78,6 +78,8 @@ public final class Storability {
         STREAM("stream", "Content-Type"),
         /** Vary is {@code *}, which never matches, or names too many fields to ever match. */
         VARY("vary", "Vary"),
+        /** It has tags that no purge can name, or too many. */
+        TAGS("tags", ""),
         /** No lifetime is stated, and the status does not allow an estimate. */
         STATUS("status", ""),
         /** It sets a cookie, which is meant for one user. */
@@ -273,6 +275,9 @@ public final class Storability {
         }
         if (VaryKey.omitted(response.fields(), request.fields()) != null) {
             return Reason.SELECTOR;
+        }
+        if (CacheTag.of(response.fields()).dropped() > 0) {
+            return Reason.TAGS;
         }
         return forbiddenByLifetime(response, directives, freshness);
     }

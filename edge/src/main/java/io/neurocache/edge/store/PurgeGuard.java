@@ -19,6 +19,7 @@ public final class PurgeGuard implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final ActivePurges activePurges;
     private final String key;
+    private final long startIndex;
     private volatile long index;
     private final long routeIdentity;
 
@@ -38,6 +39,7 @@ public final class PurgeGuard implements AutoCloseable {
         this.initialChanges = count.changes();
         this.activePurges = cluster.activePurges();
         this.index = cluster.appliedIndex();
+        this.startIndex = Math.max(index, 0);
     }
 
     /**
@@ -63,11 +65,17 @@ public final class PurgeGuard implements AutoCloseable {
         tags = newTags;
     }
 
-    /** Returns whether a purge has covered the response since it was requested. */
+    /** Returns the tags; the caller must not change them. */
+    public long[] tags() {
+        return tags;
+    }
+
+    /** Returns whether a purge has covered the response since it was requested, or may have. */
     public Verdict verdict() {
+        Verdict verdict = activePurges.verdict(index, key, tags);
         // Hard purges and PUTs of a key are not in the table, but they change its count.
-        return count.changes() == initialChanges
-                ? activePurges.verdict(index, key, tags)
+        return count.changes() == initialChanges && startIndex >= activePurges.droppedIndex()
+                ? verdict
                 : Verdict.PURGED;
     }
 

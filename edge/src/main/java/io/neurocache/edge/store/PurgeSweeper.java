@@ -1,6 +1,8 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.environment.Worker;
@@ -8,166 +10,247 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the space of objects that purges of tags, prefixes or everything have covered. Without it
- * they would occupy space until they are requested or evicted. Objects that a purge made stale get
- * that written into their head. After a sweep, no object needs the purges from before it, and a
- * restart that does not know all of them loses nothing.
+ * Applies the {@link ActivePurges} to all stored objects: frees the purged ones, and writes into
+ * the head of others that they are stale. After a sweep the table can drop the purges from before
+ * it, and the slab gets a checkpoint, so that a restart does not apply them again.
  *
- * <p>A worker visits all objects, some at a time with pauses. One sweep serves all purges that came
- * before it. The next purge starts the next sweep, at least 5 s after the last one started.
+ * <p>A worker visits some objects at a time, with pauses. The first purge starts a sweep at once.
+ * While more arrive, the interval grows from 5 s to an hour, unless half of the table fills sooner.
+ * If all of it fills, the thread that applies the log finishes the sweep itself: the log waits, and
+ * no purge is forgotten.
  *
  * <p>Safe from any thread.
  */
-public final class PurgeSweeper implements AutoCloseable {
+final class PurgeSweeper implements AutoCloseable {
     /** Takes less than a millisecond if the heads are in memory. */
     private static final int STEP_OBJECTS = 256;
 
     private static final long STEP_PAUSE_NANOS = Duration.ofMillis(2).toNanos();
-    private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long PUT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
+    private static final int INTERVAL_GROWTH = 4;
+
+    /** A small part of the cluster's history, so that it always reaches back to the checkpoint. */
+    private static final long MAX_UNSAVED_BYTES = 32L << 20;
+
+    private static final int NAME_OVERHEAD_BYTES = 40;
 
     private final ResponseStore store;
     private final Variants variants;
     private final StagedPuts stagedPuts;
+    private final ActivePurges activePurges;
     private final EdgeCounters counters;
+    private final SlabPosition position;
     private final EdgeClock clock;
     private final Worker worker;
 
-    // Guarded by this.
-    private @Nullable ActivePurges orders;
-    private boolean isRequested;
-    private boolean isBusy;
-    private long startNanos;
+    /** The last purge that was applied, including the removal of its keys. */
+    private volatile long lastPurge;
 
     /** No object needs a purge up to this index. */
-    private volatile long sweptIndex;
+    private volatile long settledIndex;
+
+    // The schedule. Guarded by this.
+    private @Nullable Future<?> timer;
+    private long timerNanos;
+    private boolean isRunning;
+    private long sweepNanos;
+    private long intervalNanos;
+    private long checkpointNanos;
+    private long unsavedBytes;
+
+    /** Guards the sweep in progress. It is held while heads are read, perhaps from the disk. */
+    private final Object progress = new Object();
+
+    /** The id of the next object; 0 between sweeps. */
+    private int cursor;
+
+    /** The last purge before the sweep in progress: in the table, and of any kind. */
+    private long sweepIndex;
+
+    private long nextSettledIndex;
 
     PurgeSweeper(
             ResponseStore store,
             Variants variants,
             StagedPuts stagedPuts,
+            ActivePurges activePurges,
             EdgeCounters counters,
             EdgeEnvironment environment) {
         this.store = store;
         this.variants = variants;
         this.stagedPuts = stagedPuts;
+        this.activePurges = activePurges;
         this.counters = counters;
+        this.position = new SlabPosition(store.slab());
         this.clock = environment.clock();
         this.worker = environment.worker("edge-sweep");
-        this.startNanos = clock.nanoTime() - INTERVAL_NANOS;
+        this.sweepNanos = clock.nanoTime();
+        this.checkpointNanos = sweepNanos;
     }
 
-    /** Sets the purges and starts a sweep if one has been requested. */
-    public synchronized void start(ActivePurges activePurges) {
-        orders = activePurges;
-        startIfRequested();
+    /** Called in log order, after a purge is in the table and its keys are removed. */
+    void applied(long index, Purge purge) {
+        lastPurge = Math.max(lastPurge, index);
+        while (activePurges.isFull()) {
+            sweepNow();
+        }
+        synchronized (this) {
+            unsavedBytes += NAME_OVERHEAD_BYTES;
+            for (String name : purge.names()) {
+                unsavedBytes += name.length();
+            }
+            plan();
+        }
+    }
+
+    /** Finishes the sweep in progress, or a new one, and drops its purges from the table. */
+    void sweepNow() {
+        synchronized (progress) {
+            do {
+                advance(true);
+            } while (cursor != 0);
+            activePurges.dropSwept();
+        }
+    }
+
+    private synchronized void plan() {
+        if (isRunning || unsavedBytes == 0) {
+            return;
+        }
+        long dueNanos;
+        if (activePurges.isSweepDue() || unsavedBytes > MAX_UNSAVED_BYTES) {
+            dueNanos = checkpointNanos;
+        } else if (activePurges.isSwept()) {
+            dueNanos = checkpointNanos + MAX_INTERVAL_NANOS;
+        } else {
+            dueNanos = sweepNanos + intervalNanos;
+        }
+        if (timer == null || dueNanos - timerNanos < 0) {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timerNanos = dueNanos;
+            timer = worker.schedule(this::run, Math.max(0, dueNanos - clock.nanoTime()));
+        }
+    }
+
+    private void run() {
+        synchronized (this) {
+            if (isRunning) {
+                // This timer fired while it was being replaced.
+                return;
+            }
+            isRunning = true;
+            timer = null;
+            unsavedBytes = 0;
+            checkpointNanos = clock.nanoTime();
+            if (!activePurges.isSwept()) {
+                boolean wasQuiet = checkpointNanos - sweepNanos > 2 * MAX_INTERVAL_NANOS;
+                long next = wasQuiet ? 0 : INTERVAL_GROWTH * intervalNanos;
+                intervalNanos = Math.clamp(next, MIN_INTERVAL_NANOS, MAX_INTERVAL_NANOS);
+                sweepNanos = checkpointNanos;
+            }
+        }
+        step();
+    }
+
+    private void step() {
+        synchronized (progress) {
+            long pauseNanos = advance(false) ? STEP_PAUSE_NANOS : PUT_PAUSE_NANOS;
+            if (cursor != 0) {
+                var _ = worker.schedule(this::step, pauseNanos);
+                return;
+            }
+        }
+        try {
+            position.saveCheckpoint(settledIndex);
+        } finally {
+            synchronized (this) {
+                isRunning = false;
+                plan();
+            }
+        }
     }
 
     /**
-     * Returns the log index up to which no object needs a purge anymore: purged objects are freed,
-     * and stale ones are marked. Requests a sweep if there are later purges.
-     *
-     * @param appliedIndex the applied log index
+     * Begins a sweep if one is needed, and visits some objects. Returns false if it has to visit
+     * them again, after a PUT has ended.
      */
-    public long settledIndex(ActivePurges activePurges, long appliedIndex) {
-        long swept = sweptIndex;
-        if (activePurges.last() <= swept) {
-            return Math.max(swept, appliedIndex);
+    private boolean advance(boolean isUrgent) {
+        if (cursor == 0) {
+            nextSettledIndex = lastPurge;
+            if (activePurges.isSwept()) {
+                settledIndex = nextSettledIndex;
+                return true;
+            }
+            sweepIndex = activePurges.beginSweep();
+            // Or a response that was checked before the last purge could appear after the sweep.
+            variants.awaitPublishers();
+            cursor = 1;
         }
-        request();
-        return swept;
-    }
-
-    /** Requests a sweep. */
-    public synchronized void request() {
-        isRequested = true;
-        startIfRequested();
-    }
-
-    private void startIfRequested() {
-        ActivePurges activePurges = orders;
-        if (isRequested && activePurges != null && !isBusy) {
-            isBusy = true;
-            var _ =
-                    worker.schedule(
-                            () -> sweep(activePurges),
-                            startNanos + INTERVAL_NANOS - clock.nanoTime());
-        }
-    }
-
-    private void sweep(ActivePurges activePurges) {
-        synchronized (this) {
-            isRequested = false;
-            startNanos = clock.nanoTime();
-        }
-        long last = activePurges.last();
-        // Otherwise a response that was checked before the last purge could appear after the sweep.
-        variants.awaitPublishers();
-        step(activePurges, last, 1, true);
-    }
-
-    private void step(ActivePurges activePurges, long last, int from, boolean isDoneSoFar) {
-        boolean[] isDone = {isDoneSoFar};
+        boolean[] isDone = {true};
         int next =
                 store.slab()
                         .visit(
-                                from,
+                                cursor,
                                 STEP_OBJECTS,
-                                handle -> isDone[0] &= visit(handle, activePurges, last));
-        if (next != 0) {
-            var _ =
-                    worker.schedule(
-                            () -> step(activePurges, last, next, isDone[0]), STEP_PAUSE_NANOS);
-            return;
+                                handle -> isDone[0] &= visit(handle, isUrgent));
+        cursor = isDone[0] ? next : cursor;
+        if (cursor == 0) {
+            activePurges.finishSweep();
+            settledIndex = nextSettledIndex;
+            counters.sweeps.increment();
         }
-        if (isDone[0]) {
-            sweptIndex = last;
-        }
-        synchronized (this) {
-            isBusy = false;
-            startIfRequested();
-        }
+        return isDone[0];
     }
 
     /**
-     * Frees an object if it is purged. The caller keeps its reference.
+     * Applies the purges to an object. The caller keeps its reference.
      *
-     * @return whether the object no longer needs any purge up to the last one
+     * @return whether the object no longer needs those before the sweep
      */
-    private boolean visit(long handle, ActivePurges activePurges, long last) {
+    private boolean visit(long handle, boolean isUrgent) {
         Slab slab = store.slab();
         if (variants.isList(handle)) {
             variants.prune(slab.key(handle));
             return true;
         }
         StoredHead head = StoredHead.read(slab.meta(handle));
-        if (head == null || head.asOfIndex() >= last) {
+        if (head == null || head.asOfIndex() >= sweepIndex) {
             return true;
         }
         byte[] slabKey = slab.key(handle);
         String key = StoredKey.cacheKey(slabKey);
+        Verdict verdict = head.verdict(activePurges, key);
         if (StoredKey.isPut(slabKey)) {
-            // As of the purge it waits for, which may be older than some that are still to come.
             stagedPuts.add(key);
-            return false;
-        }
-        return switch (head.verdict(activePurges, key)) {
-            case CURRENT -> true;
-            case SOFT_PURGED -> variants.persistPurges(handle, key, activePurges, last);
-            case PURGED -> {
-                if (slab.remove(handle)) {
-                    store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));
-                    counters.swept.increment();
-                }
-                yield true;
+            if (verdict != Verdict.CURRENT && !isUrgent) {
+                // It is not known yet whether the purge is before or after the PUT's own.
+                return false;
             }
-        };
+        }
+        boolean isKept =
+                verdict == Verdict.CURRENT
+                        || (verdict == Verdict.SOFT_PURGED
+                                && head.provenance() == StoredHead.Provenance.ORIGIN
+                                && variants.markStale(handle, head, key, sweepIndex));
+        if (!isKept && slab.remove(handle)) {
+            store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));
+            counters.swept.increment();
+        }
+        return true;
     }
 
+    /** Stops sweeping and saves a checkpoint. No purge may be applied meanwhile. */
     @Override
     public void close() {
         worker.close();
+        position.saveCheckpoint(activePurges.isSwept() ? lastPurge : settledIndex);
     }
 }

@@ -2,7 +2,7 @@ package io.neurocache.edge.store;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.coherence.NameHashes;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.ContentCoding;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the log index that was applied when the response was requested
  * bytes 54-61  identity of the route that fetched it (see Route.identity), 0 for a PUT
- * byte  62     number of tags, at most {@value CacheTag#MAX_TAGS}
- * byte  63     number of compressed copies; {@value #PENDING} if they are still to be made
- * bytes 64-67  if there are copies, the CRC-32C of the body without them
- * from  68     hash of each tag (see NameHashes.tag), 8 bytes
+ * byte  62     number of compressed copies; {@value #PENDING} if they are still to be made
+ * bytes 63-66  if there are copies, the CRC-32C of the body without them
+ * bytes 67-68  number of words that follow
+ * from  69     the tags (see TagHashes), in words of 8 bytes
  * then         for each copy its coding, length, length of field lines and dictionary, 17 bytes
  * then         field lines, each ended by CR LF; then those of each copy
  * </pre>
@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class StoredHead {
     /**
      * 1 had neither index nor tags, 3 no origins, 4 no copies, 5 no dictionaries, 6 took all
-     * lifetimes of a route for public, 7 had no checksum. 2 marks a list of variants.
+     * lifetimes of a route for public, 7 had no checksum, 8 few tags. 2 marks a list of variants.
      */
-    private static final byte LAYOUT = 8;
+    private static final byte LAYOUT = 9;
 
     private static final int PENDING = 255;
 
@@ -64,16 +64,14 @@ public final class StoredHead {
     private static final int FRESHNESS_AT = 4;
     private static final int INDEX_AT = FRESHNESS_AT + Freshness.ENCODED_BYTES;
     private static final int ROUTE_AT = INDEX_AT + Long.BYTES;
-    private static final int TAG_COUNT_AT = ROUTE_AT + Long.BYTES;
-    private static final int COPY_COUNT_AT = TAG_COUNT_AT + 1;
+    private static final int COPY_COUNT_AT = ROUTE_AT + Long.BYTES;
     private static final int CHECKSUM_AT = COPY_COUNT_AT + 1;
-    private static final int TAGS_AT = CHECKSUM_AT + Integer.BYTES;
+    private static final int TAG_COUNT_AT = CHECKSUM_AT + Integer.BYTES;
+    private static final int TAGS_AT = TAG_COUNT_AT + Short.BYTES;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
 
     /** The index that stands for the response itself. */
     private static final int ORIGINAL = -1;
-
-    private static final long[] NO_TAGS = {};
 
     private final MemorySegment meta;
     private final Provenance provenance;
@@ -120,7 +118,7 @@ public final class StoredHead {
         }
     }
 
-    /** Encodes a head without compressed copies. */
+    /** Encodes a head without compressed copies. The tags are taken from the fields. */
     public static byte[] encode(
             Provenance provenance,
             long routeIdentity,
@@ -135,16 +133,18 @@ public final class StoredHead {
                 freshness,
                 asOfIndex,
                 fields,
-                CompressedCopies.NONE);
+                CompressedCopies.NONE,
+                TagHashes.of(fields));
     }
 
     /**
-     * Encodes a head for {@link #read}. The tags are taken from the fields.
+     * Encodes a head for {@link #read}.
      *
      * @param routeIdentity that of the route that fetched it; 0 for none
      * @param asOfIndex the log index that was applied when the response was requested
      * @param fields those of the response itself
      * @param copies those that follow its body in the slab
+     * @param tagHashes from {@link TagHashes}
      */
     public static byte[] encode(
             Provenance provenance,
@@ -153,11 +153,12 @@ public final class StoredHead {
             Freshness freshness,
             long asOfIndex,
             Fields fields,
-            CompressedCopies copies) {
-        List<byte[]> blocks = copies.fieldBlocks(fields);
-        long[] tags = NameHashes.tags(CacheTag.of(fields).tags());
+            CompressedCopies copies,
+            long[] tagHashes) {
+        List<byte[]> blocks = copies.fieldBlocks(CacheTag.withoutLongLists(fields));
+        byte[] tags = TagHashes.encode(tagHashes);
         int count = copies.list().size();
-        int length = TAGS_AT + tags.length * Long.BYTES + count * COPY_BYTES;
+        int length = TAGS_AT + tags.length + count * COPY_BYTES;
         for (byte[] block : blocks) {
             length += block.length;
         }
@@ -165,11 +166,9 @@ public final class StoredHead {
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
         meta.put(LAYOUT).put((byte) (provenance.code | cacheStatus)).putShort((short) status);
         freshness.writeTo(meta);
-        meta.putLong(asOfIndex).putLong(routeIdentity).put((byte) tags.length);
+        meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
-        for (long tag : tags) {
-            meta.putLong(tag);
-        }
+        meta.putShort((short) (tags.length / Long.BYTES)).put(tags);
         for (int i = 0; i < count; i++) {
             CompressedCopies.Copy each = copies.list().get(i);
             meta.put((byte) each.coding().code()).putInt(each.length());
@@ -181,12 +180,21 @@ public final class StoredHead {
 
     /** Encodes the same head with another freshness and log index. */
     public byte[] withIndex(Freshness other, long asOfIndex) {
-        return encode(provenance, routeIdentity(), status, other, asOfIndex, fields(), copies());
+        return encode(
+                provenance, routeIdentity(), status, other, asOfIndex, fields(), copies(), tags());
     }
 
     /** Encodes the same head with other copies. */
     public byte[] withCopies(CompressedCopies other) {
-        return encode(provenance, routeIdentity(), status, freshness, asOfIndex(), fields(), other);
+        return encode(
+                provenance,
+                routeIdentity(),
+                status,
+                freshness,
+                asOfIndex(),
+                fields(),
+                other,
+                tags());
     }
 
     /** Decodes a head. Returns null if the bytes are invalid, as after a change of layout. */
@@ -200,7 +208,6 @@ public final class StoredHead {
         int tags = tagCount(meta);
         int copies = copyCount(meta);
         if (provenance == null
-                || tags > CacheTag.MAX_TAGS
                 || copies > CompressedCopies.MAX_COPIES
                 || meta.byteSize()
                         < TAGS_AT + (long) tags * Long.BYTES + (long) copies * COPY_BYTES) {
@@ -230,7 +237,7 @@ public final class StoredHead {
     }
 
     private static int tagCount(MemorySegment meta) {
-        return meta.get(ValueLayout.JAVA_BYTE, TAG_COUNT_AT) & 0xFF;
+        return meta.get(SHORT, TAG_COUNT_AT) & 0xFFFF;
     }
 
     private static int copyCount(MemorySegment meta) {
@@ -275,17 +282,14 @@ public final class StoredHead {
         return meta.get(LONG, ROUTE_AT);
     }
 
-    /** Returns the hashes of its tags ({@link NameHashes#tag}). Allocates if there are any. */
+    /** Returns a copy of the hashes of its tags, sorted. */
     public long[] tags() {
-        int count = tagCount(meta);
-        if (count == 0) {
-            return NO_TAGS;
-        }
-        long[] tags = new long[count];
-        for (int i = 0; i < count; i++) {
-            tags[i] = meta.get(LONG, TAGS_AT + (long) i * Long.BYTES);
-        }
-        return tags;
+        return TagHashes.decode(encodedTags());
+    }
+
+    /** Returns its tags as {@link TagHashes#encode} did. */
+    public MemorySegment encodedTags() {
+        return meta.asSlice(TAGS_AT, (long) tagCount(meta) * Long.BYTES);
     }
 
     /** Returns whether it may be served. One comparison if there is no purge since its index. */
@@ -293,7 +297,7 @@ public final class StoredHead {
         long asOfIndex = asOfIndex();
         return asOfIndex >= activePurges.last()
                 ? ActivePurges.Verdict.CURRENT
-                : activePurges.verdict(asOfIndex, key, tags());
+                : activePurges.verdict(asOfIndex, key, encodedTags());
     }
 
     /** Returns the field lines, decoded by the first call. Confined to one thread. */

@@ -1,11 +1,13 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
+import java.util.List;
 
 /**
  * The stored objects of this edge and the purges applied to them. Hard purges of keys remove
@@ -19,6 +21,8 @@ public final class StoredObjects implements AutoCloseable {
     private final EdgeCounters counters;
     private final Variants variants;
     private final StagedPuts stagedPuts;
+    private final ActivePurges activePurges;
+    private final SlabPosition position;
     private final PurgeSweeper purgeSweeper;
     private final Scrubber scrubber;
 
@@ -29,6 +33,7 @@ public final class StoredObjects implements AutoCloseable {
      */
     public StoredObjects(
             ResponseStore store,
+            ActivePurges activePurges,
             EdgeCounters counters,
             int maxVariants,
             EdgeEnvironment environment) {
@@ -37,7 +42,10 @@ public final class StoredObjects implements AutoCloseable {
         this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
         this.variants = new Variants(store, maxVariants, environment);
         this.stagedPuts = new StagedPuts(store, variants, environment.clock());
-        this.purgeSweeper = new PurgeSweeper(store, variants, stagedPuts, counters, environment);
+        this.activePurges = activePurges;
+        this.position = new SlabPosition(store.slab());
+        this.purgeSweeper =
+                new PurgeSweeper(store, variants, stagedPuts, activePurges, counters, environment);
     }
 
     public ResponseStore store() {
@@ -63,37 +71,50 @@ public final class StoredObjects implements AutoCloseable {
         return stagedPuts;
     }
 
-    /** Starts to free the space of purged objects and to verify all, in the background. */
-    public void startSweeper(ActivePurges activePurges) {
-        purgeSweeper.start(activePurges);
+    /** Starts to verify all objects, in the background. */
+    public void startScrubber() {
         scrubber.start();
     }
 
-    /**
-     * Returns the log index up to which no stored object needs a purge anymore, so that a restart
-     * can do without these purges. The index rises as the sweep progresses.
-     *
-     * @param appliedIndex the applied log index, read before this call
-     */
-    public long settledIndex(ActivePurges activePurges, long appliedIndex) {
-        return purgeSweeper.settledIndex(activePurges, appliedIndex);
+    /** See {@link LocalCache#attach}. */
+    public long attach(long owner, long appliedIndex, long lastIndex) {
+        return position.attach(owner, appliedIndex, lastIndex);
+    }
+
+    /** See {@link LocalCache#applied}. */
+    public void applied(long index) {
+        position.applied(index);
+    }
+
+    /** See {@link LocalCache#discardBefore}. */
+    public void discardBefore(long index) {
+        Purge everything = new Purge(Purge.Target.ALL, List.of(), false);
+        activePurges.apply(index, everything);
+        apply(index, everything);
+        // It must not stay in the table, where it would also cover the older objects of peers.
+        while (activePurges.droppedIndex() < index) {
+            purgeSweeper.sweepNow();
+        }
     }
 
     /**
      * Applies a purge after it has been added to {@link ActivePurges}: removes the keys it names.
-     * Takes some microseconds for each key.
+     * Takes some microseconds for each key, and a sweep if the table is full.
      *
      * @param index of its log entry
      * @return the number of keys found; 0 if the purge does not name keys
      */
     public int apply(long index, Purge purge) {
         counters.purgesApplied.increment();
-        if (purge.isSoft() || purge.target() != Purge.Target.KEYS) {
-            purgeSweeper.request();
+        if (!purge.isImmediate()) {
+            position.deferred(index);
         }
-        if (purge.target() != Purge.Target.KEYS) {
-            return 0;
-        }
+        int found = purge.target() == Purge.Target.KEYS ? applyToKeys(index, purge) : 0;
+        purgeSweeper.applied(index, purge);
+        return found;
+    }
+
+    private int applyToKeys(long index, Purge purge) {
         int found = 0;
         for (String name : purge.names()) {
             for (String key : CacheKey.keysCoveredBy(name)) {

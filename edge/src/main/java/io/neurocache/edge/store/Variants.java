@@ -177,8 +177,8 @@ public final class Variants {
         try {
             StoredHead head = StoredHead.read(store.slab().meta(handle));
             if (head == null
-                    || !store.isCurrent(handle)
-                    || head.verdict(activePurges, cacheKey) != Verdict.CURRENT) {
+                    || head.verdict(activePurges, cacheKey) != Verdict.CURRENT
+                    || !store.isCurrent(handle)) {
                 return false;
             }
             long replaced = publish.getAsLong();
@@ -193,32 +193,20 @@ public final class Variants {
     }
 
     /**
-     * Writes the effect of the purges up to an index into a stored response that they have made
-     * stale, so that the purges are no longer needed for it.
-     *
-     * @return whether they are no longer needed
+     * Writes into a response that the purges up to an index have made it stale. Returns false if it
+     * is gone or there is no space.
      */
-    boolean persistPurges(long handle, String cacheKey, ActivePurges activePurges, long index) {
+    boolean markStale(long handle, StoredHead head, String cacheKey, long index) {
+        Freshness stale = head.freshness().staleFrom(environment.clock().millis());
+        if (stale.equals(head.freshness())) {
+            return true;
+        }
         ReentrantLock lock = lock(cacheKey);
         lock.lock();
         try {
-            StoredHead head = StoredHead.read(store.slab().meta(handle));
-            if (head == null) {
-                return true;
-            }
-            Freshness freshness = head.freshness();
-            Freshness updated =
-                    switch (head.verdict(activePurges, cacheKey)) {
-                        case CURRENT, PURGED -> freshness;
-                        case SOFT_PURGED -> freshness.staleFrom(environment.clock().millis());
-                    };
-            if (updated.equals(freshness)) {
-                return true;
-            }
-            long renewed = store.slab().replaceMeta(handle, head.withIndex(updated, index));
+            long renewed = store.slab().replaceMeta(handle, head.withIndex(stale, index));
             if (renewed == Slab.NONE) {
-                // No space, or the object has been removed.
-                return !store.isCurrent(handle);
+                return false;
             }
             store.slab().release(renewed);
             return true;
@@ -335,11 +323,13 @@ public final class Variants {
         ReentrantLock lock = lock(cacheKey);
         lock.lock();
         try {
-            changes.changed(cacheKey);
             if (index != Long.MAX_VALUE) {
                 putPurgeTracker.recordPurge(cacheKey, index);
             }
             boolean isRemoved = lists.removeOlder(key, index);
+            // After the removal: a fetch that does not see this change sees that the object is
+            // gone.
+            changes.changed(cacheKey);
             if (isRemoved) {
                 store.removedKeys().purged(store.slab().keyHash(key));
             }

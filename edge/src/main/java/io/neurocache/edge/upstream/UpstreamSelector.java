@@ -10,7 +10,7 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.NameHashes;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
@@ -19,7 +19,6 @@ import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.util.ArrayList;
@@ -242,16 +241,11 @@ public final class UpstreamSelector {
 
     /**
      * Returns whether a peer's response is still valid here: no purge that this edge knows of
-     * covers it. If the peer has applied the same purges this is always true, except for purges
-     * that this edge has already dropped.
+     * covers it. If the peer has applied the same purges this is always true.
      */
     boolean isCurrent(String key, PeerResponseInfo info, Fields fields) {
         return info.asOfIndex() == PeerResponseInfo.NOW
-                || cluster.activePurges()
-                                .verdict(
-                                        info.asOfIndex(),
-                                        key,
-                                        NameHashes.tags(CacheTag.of(fields).tags()))
+                || cluster.activePurges().verdict(info.asOfIndex(), key, TagHashes.ofPeer(fields))
                         == Verdict.CURRENT;
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.write;
 
+import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -24,6 +26,9 @@ import java.util.stream.Stream;
  * loop. Safe from any event loop; each exchange is handled on its own.
  */
 final class ClusterCommands {
+    private static final long SWEEP_CHECK_MILLIS = 100;
+    private static final int MAX_SWEEP_CHECKS = 100;
+
     private final Cluster cluster;
     private final ObjectCatalog objectCatalog;
     private final Supplier<Routes> routes;
@@ -76,7 +81,22 @@ final class ClusterCommands {
                     case TAGS, ALL -> Stream.of(names);
                 };
         List<Purge> parts = groups.map(group -> new Purge(target, group, isSoft)).toList();
-        purge(parts, false, onEventLoop(exchange, done));
+        purgeWhenThereIsRoom(
+                exchange.eventLoop(), parts, onEventLoop(exchange, done), MAX_SWEEP_CHECKS);
+    }
+
+    /** Lets the publisher wait while the table of purges waits for a sweep. */
+    private void purgeWhenThereIsRoom(
+            EventLoop loop, List<Purge> parts, Consumer<Outcome> done, int checksLeft) {
+        if (parts.getFirst().isImmediate() || !cluster.activePurges().isNearlyFull()) {
+            purge(parts, false, done);
+        } else if (checksLeft == 0) {
+            String problem = "purges arrive faster than this node can apply them to its cache";
+            done.accept(new Outcome.Unknown(Cluster.Reason.OVERLOADED, problem));
+        } else {
+            Runnable again = () -> purgeWhenThereIsRoom(loop, parts, done, checksLeft - 1);
+            var _ = loop.schedule(again, SWEEP_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Submits purges one after another, until one fails. The last one confirms all. */

@@ -197,7 +197,10 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
         // First, because StagedPuts leaves keys alone whose purges are being recorded.
         trackerSlot = shared.variants().trackPurges(key);
-        staged = writer.commit(StoredKey.ofPut(CacheKey.bytes(key), trackerSlot), meta(0));
+        staged =
+                writer.commit(
+                        StoredKey.ofPut(CacheKey.bytes(key), trackerSlot),
+                        meta(shared.cluster().appliedIndex()));
         if (staged == Slab.NONE) {
             releaseAll();
             noSpace();

@@ -1,7 +1,6 @@
 package io.neurocache.edge.coherence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Purge.Target;
@@ -23,10 +22,9 @@ class ActivePurgesProperties {
     /** The simplest implementation: a list of all purges. */
     private static final class Model {
         private final List<AppliedPurge> all = new ArrayList<>();
-        private long missed;
 
         Verdict of(long asOfIndex, String key, List<String> tags) {
-            Verdict worst = asOfIndex < missed ? Verdict.PURGED : Verdict.CURRENT;
+            Verdict worst = Verdict.CURRENT;
             for (AppliedPurge given : all) {
                 if (asOfIndex < given.index() && covers(given.order(), key, tags)) {
                     Verdict one = given.order().isSoft() ? Verdict.SOFT_PURGED : Verdict.PURGED;
@@ -66,14 +64,13 @@ class ActivePurgesProperties {
         long index = 0;
         for (int die : dice) {
             index += 1 + die % 3;
-            if (die % 37 == 0) {
-                table.markMissed(index);
-                model.missed = index;
-            } else {
-                Purge purge = order(die);
-                table.apply(index, purge);
-                model.all.add(new AppliedPurge(index, purge));
+            if (die % 5 == 0) {
+                table.beginSweep();
+                table.finishSweep();
             }
+            Purge purge = order(die);
+            table.apply(index, purge);
+            model.all.add(new AppliedPurge(index, purge));
         }
     }
 
@@ -96,18 +93,15 @@ class ActivePurgesProperties {
     }
 
     @Property(tries = 500)
-    void withDropsItNeverServesMoreThanTheModel(
+    void withDropsItEqualsTheModelFromTheDroppedIndexOn(
             @ForAll @Size(max = 60) List<@IntRange(min = 0, max = 2000) Integer> dice) {
         ActivePurges table = new ActivePurges(2);
         Model model = new Model();
         play(dice, table, model);
-        for (long asOfIndex = 0; asOfIndex <= table.last() + 1; asOfIndex++) {
+        for (long asOfIndex = table.droppedIndex(); asOfIndex <= table.last(); asOfIndex++) {
             for (String key : KEYS) {
-                Verdict right = model.of(asOfIndex, key, TAGS);
                 Verdict said = table.verdict(asOfIndex, key, NameHashes.tags(TAGS));
-                boolean safe = said == right || said == Verdict.PURGED;
-                boolean servesAtMostStale = right == Verdict.CURRENT || said != Verdict.CURRENT;
-                assertTrue(safe && servesAtMostStale, right + " became " + said);
+                assertEquals(model.of(asOfIndex, key, TAGS), said);
             }
         }
     }

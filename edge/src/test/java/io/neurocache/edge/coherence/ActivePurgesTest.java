@@ -4,16 +4,23 @@ import static io.neurocache.edge.coherence.ActivePurges.Verdict.CURRENT;
 import static io.neurocache.edge.coherence.ActivePurges.Verdict.PURGED;
 import static io.neurocache.edge.coherence.ActivePurges.Verdict.SOFT_PURGED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Purge.Target;
+import io.neurocache.edge.http.Fields;
+import java.lang.foreign.MemorySegment;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ActivePurgesTest {
     private final ActivePurges table = new ActivePurges(100);
@@ -106,59 +113,102 @@ class ActivePurgesTest {
         assertEquals(SOFT_PURGED, ofCovered(10));
     }
 
-    @Test
-    void missedPurgesMakeOlderObjectsUnknown() {
-        table.markMissed(8);
-
-        assertEquals(PURGED, ofCovered(7));
-        assertEquals(CURRENT, ofCovered(8));
-        table.markMissed(3);
-        assertEquals(PURGED, ofCovered(7), "a floor does not fall");
-    }
-
-    @Test
-    void aFullTableDropsTheOldestNamesAndRaisesTheFloor() {
-        for (int i = 1; i <= 101; i++) {
+    private void purgeTags(int from, int to) {
+        for (int i = from; i <= to; i++) {
             table.apply(i, new Purge(Target.TAGS, List.of("t" + i), false));
         }
-
-        assertEquals(PURGED, table.verdict(0, "k", tags("t1")), "forgotten");
-        assertEquals(PURGED, table.verdict(0, "k", tags()), "who knows");
-        assertEquals(PURGED, table.verdict(0, "k", tags("t101")));
-        assertEquals(PURGED, table.verdict(90, "k", tags("t101")));
-        assertEquals(CURRENT, table.verdict(90, "k", tags("t1")));
     }
 
     @Test
-    void aPurgeWithMoreNamesThanFitCoversAllOfThem() {
-        List<String> names = IntStream.range(0, 500).mapToObj(i -> "n" + i).toList();
-        table.apply(5, new Purge(Target.TAGS, names, false));
+    void aFullTableDropsOnlyWhatASweepHasFinished() {
+        purgeTags(1, 30);
+        table.beginSweep();
+        purgeTags(31, 101);
+        assertTrue(table.isFull());
+        assertEquals(PURGED, table.verdict(0, "k", tags("t1")));
 
-        for (String name : names) {
-            Verdict verdict = table.verdict(4, "k", tags(name));
-            assertEquals(true, verdict == PURGED, name + ": " + verdict);
-            assertEquals(CURRENT, table.verdict(5, "k", tags(name)));
-        }
+        table.finishSweep();
+        purgeTags(102, 102);
+        assertFalse(table.isFull());
+        assertEquals(30, table.droppedIndex());
+        assertEquals(PURGED, table.verdict(0, "k", tags("t31")));
+        assertEquals(CURRENT, table.verdict(0, "k", tags("unrelated")));
     }
 
     @Test
-    void theOldestPrefixIsDroppedWhenFull() {
-        for (int i = 1; i <= 256; i++) {
-            table.apply(i, new Purge(Target.PREFIX, List.of("p" + i + "/"), false));
+    void aSweepIsDueAtHalfAndPublishersWaitBeforeItIsFull() {
+        purgeTags(1, 49);
+        assertFalse(table.isSweepDue());
+        purgeTags(50, 88);
+        assertTrue(table.isSweepDue());
+        assertFalse(table.isNearlyFull());
+        table.beginSweep();
+        purgeTags(89, 89);
+        assertFalse(table.isSweepDue());
+        assertTrue(table.isNearlyFull());
+        table.finishSweep();
+        assertFalse(table.isNearlyFull());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://a/b, //a/, PURGED",
+        "http://a/b, //a/b, PURGED",
+        "http://a/b, //a/bc, CURRENT",
+        "header.png, h, PURGED",
+        "https://a/b, h, CURRENT",
+        "https://a/b, /, CURRENT",
+        "a/b, //a/, CURRENT"
+    })
+    void aPrefixCoversBothSchemesAndNoOtherNamespace(String key, String prefix, Verdict expected) {
+        table.apply(1, new Purge(Target.PREFIX, List.of(prefix), false));
+        assertEquals(expected, table.verdict(0, key, tags()));
+    }
+
+    private static MemorySegment manyTags(int count) {
+        long[] hashes = IntStream.range(0, count).mapToLong(i -> NameHashes.tag("m" + i)).toArray();
+        return MemorySegment.ofArray(TagHashes.encode(TagHashes.of(Fields.EMPTY, hashes)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 1023, 1024, 3000})
+    void eachOfManyTagsCountsHoweverManyPurgesComeBetweenTwoLookups(int between) {
+        MemorySegment tags = manyTags(65);
+        int index = 0;
+        for (int i = 0; i < 65; i++) {
+            int asOf = index;
+            assertEquals(CURRENT, table.verdict(asOf, "k", tags));
+            table.apply(++index, new Purge(Target.TAGS, List.of("m" + i), false));
+            for (int other = 0; other < between; other++) {
+                table.apply(++index, purge(Target.TAGS, false));
+            }
+            assertEquals(PURGED, table.verdict(asOf, "k", tags));
+            assertEquals(CURRENT, table.verdict(asOf, "k", manyTags(0)));
         }
-        table.apply(257, new Purge(Target.PREFIX, List.of("p1/"), false));
-        assertEquals(CURRENT, table.verdict(0, "other", tags()), "all fit still");
+    }
 
-        table.apply(258, new Purge(Target.PREFIX, List.of("p258/"), false));
-
-        assertEquals(PURGED, table.verdict(1, "p2/x", tags()), "forgotten");
-        assertEquals(CURRENT, table.verdict(2, "p2/x", tags()));
-        assertEquals(PURGED, table.verdict(2, "p1/x", tags()), "used again since");
+    /** Looking at every tag or prefix would take 400 million steps, which is several seconds. */
+    @Test
+    void aLookupDoesNotPayForEachTagOrEachPrefix() {
+        ActivePurges large = new ActivePurges(100_000);
+        MemorySegment tags = manyTags(16_000);
+        long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        for (int i = 1; i <= 50_000; i++) {
+            large.apply(
+                    i,
+                    new Purge(
+                            i % 2 == 0 ? Target.TAGS : Target.PREFIX,
+                            List.of("p/" + i + "/"),
+                            false));
+            assertEquals(CURRENT, large.verdict(0, "p/0/page", tags));
+        }
+        long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
+        assertTrue(nanos < 2_000_000_000L, nanos + " ns");
     }
 
     /**
      * One thread applies purges while others read. A reader must see every purge announced by
-     * {@code last} or by the writer, while the table keeps dropping entries.
+     * {@code last} or by the writer, or that it was dropped.
      */
     @Test
     void readersSeeEveryPurgeAppliedBefore() throws InterruptedException {
@@ -182,6 +232,10 @@ class ActivePurgesTest {
         for (long i = 1; i <= 20_000; i++) {
             small.apply(i, purgeAt(i));
             applied.set(i);
+            if (small.isSweepDue()) {
+                small.beginSweep();
+                small.finishSweep();
+            }
         }
         for (Thread reader : readers) {
             reader.join();
@@ -201,7 +255,7 @@ class ActivePurgesTest {
         boolean isTag = purge.target() == Target.TAGS;
         Verdict verdict =
                 table.verdict(index - 1, isTag ? "k" : name + "k", isTag ? tags(name) : tags());
-        if (verdict == CURRENT) {
+        if (verdict == CURRENT && table.droppedIndex() < index) {
             wrong.set(purge + " at " + index);
         }
     }

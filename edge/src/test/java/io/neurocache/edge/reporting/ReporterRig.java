@@ -54,7 +54,9 @@ final class ReporterRig implements AutoCloseable {
         var environment =
                 new LoopEnvironment(
                         channel.eventLoop(), Instant.ofEpochMilli(NOW_MILLIS), new Random(0));
-        StagedPuts pending = new StoredObjects(store, counters, 8, environment).stagedPuts();
+        StagedPuts pending =
+                new StoredObjects(store, new ActivePurges(2), counters, 8, environment)
+                        .stagedPuts();
         this.catalogReporter =
                 new CatalogReporter(store, pending, cluster, directory, counters, environment);
     }

@@ -1,8 +1,6 @@
 package io.neurocache.edge.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,10 +41,5 @@ class CacheKeyTest {
     void aPurgeCoversBothSchemesAndNoOtherNamespace() {
         assertEquals(List.of("https://a/b", "http://a/b"), CacheKey.keysCoveredBy("//a/b"));
         assertEquals(List.of("a/b"), CacheKey.keysCoveredBy("a/b"));
-        assertTrue(CacheKey.isCovered("https://a/b", "//a/"));
-        assertTrue(CacheKey.isCovered("http://a/b", "//a/"));
-        assertTrue(CacheKey.isCovered("header.png", "h"));
-        assertFalse(CacheKey.isCovered("https://a/b", "h"));
-        assertFalse(CacheKey.isCovered("a/b", "//a/"));
     }
 }

@@ -11,6 +11,7 @@ import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.NameHashes;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.Freshness;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -42,17 +44,17 @@ class StoredHeadTest {
         byte[] meta = encode(0x0102030405060708L, "Cache-Tag", "a, b", "X", "y");
         ByteBuffer bytes = ByteBuffer.wrap(meta);
 
-        assertEquals(8, bytes.get());
+        assertEquals(9, bytes.get());
         assertEquals(0, bytes.get());
         assertEquals(203, bytes.getShort());
         bytes.position(bytes.position() + FRESHNESS_BYTES);
         assertEquals(0x0102030405060708L, bytes.getLong());
         assertEquals(7, bytes.getLong());
-        assertEquals(2, bytes.get());
         assertEquals(0, bytes.get());
         assertEquals(0, bytes.getInt());
-        assertEquals(NameHashes.tag("a"), bytes.getLong());
-        assertEquals(NameHashes.tag("b"), bytes.getLong());
+        assertEquals(2, bytes.getShort());
+        assertEquals(Math.min(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
+        assertEquals(Math.max(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
         String lines =
                 new String(meta, bytes.position(), bytes.remaining(), StandardCharsets.US_ASCII);
         assertEquals("Cache-Tag: a, b\r\nX: y\r\n", lines);
@@ -68,7 +70,8 @@ class StoredHeadTest {
         assertEquals(200, head.status());
         assertEquals(FRESH, head.freshness());
         assertEquals(Long.MAX_VALUE, head.asOfIndex());
-        assertArrayEquals(NameHashes.tags(List.of("s", "t")), head.tags());
+        assertArrayEquals(
+                LongStream.of(NameHashes.tags(List.of("s", "t"))).sorted().toArray(), head.tags());
         assertEquals(fields, head.fields());
         assertTrue(head.hasCacheStatus());
         assertEquals(meta.length, head.blockOffset() + head.blockLength());
@@ -84,13 +87,16 @@ class StoredHeadTest {
     }
 
     @Test
-    void theNumberOfTagsIsLimited() {
+    void aLongListOfTagsIsKeptOnlyAsHashes() {
         String tags =
-                IntStream.range(0, 200).mapToObj(i -> "t" + i).collect(Collectors.joining(","));
+                IntStream.range(0, 8000).mapToObj(i -> "t" + i).collect(Collectors.joining(","));
         StoredHead head = StoredHead.of(encode(0, "Cache-Tag", tags));
 
-        assertEquals(128, head.tags().length);
-        assertEquals(NameHashes.tag("t127"), head.tags()[127]);
+        assertEquals(Fields.EMPTY, head.fields());
+        assertEquals(8000, head.tags().length);
+        assertArrayEquals(head.tags(), StoredHead.of(head.withIndex(FRESH, 1)).tags());
+        assertArrayEquals(
+                head.tags(), StoredHead.of(head.withCopies(CompressedCopies.NONE)).tags());
     }
 
     @Test
@@ -106,7 +112,9 @@ class StoredHeadTest {
         StoredHead head = StoredHead.of(StoredHead.of(encode(7, "X", "y")).withCopies(copies));
         assertEquals(Fields.of("X", "y", "Vary", "Accept-Encoding"), head.fields());
 
-        byte[] meta = StoredHead.encode(Provenance.ORIGIN, 7, 200, FRESH, 7, fields, copies);
+        byte[] meta =
+                StoredHead.encode(
+                        Provenance.ORIGIN, 7, 200, FRESH, 7, fields, copies, TagHashes.of(fields));
         StoredHead original = StoredHead.of(StoredHead.of(meta).withIndex(FRESH, 8));
         assertEquals(copies, original.copies());
         assertEquals(fields, original.fields());
@@ -125,16 +133,13 @@ class StoredHeadTest {
         for (int layout = 0; layout < 256; layout++) {
             byte[] other = meta.clone();
             other[0] = (byte) layout;
-            assertEquals(layout == 8, read(other) != null, "layout " + layout);
+            assertEquals(layout == 9, read(other) != null, "layout " + layout);
         }
-        int tagsEnd = 68 + 2 * 8;
+        int tagsEnd = 69 + 2 * 8;
         for (int length = 0; length < tagsEnd; length++) {
             assertNull(read(java.util.Arrays.copyOf(meta, length)), "cut to " + length);
         }
         assertNotNull(read(java.util.Arrays.copyOf(meta, tagsEnd)));
-        byte[] tooMany = java.util.Arrays.copyOf(meta, 4096);
-        tooMany[62] = (byte) 129;
-        assertNull(read(tooMany));
     }
 
     @Test

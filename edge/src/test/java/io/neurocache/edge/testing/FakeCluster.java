@@ -60,10 +60,9 @@ public final class FakeCluster implements Cluster {
         index++;
     }
 
-    /** Marks purges up to now as possibly missed. */
-    public synchronized void missed() {
-        index++;
-        activePurges.markMissed(index);
+    /** Applies what stands for purges that the edge has missed. */
+    public void missed() {
+        apply(new Purge(Purge.Target.ALL, List.of(), false));
     }
 
     public void loseLease(long forNanos) {

@@ -7,6 +7,7 @@ import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Decider;
@@ -65,7 +66,7 @@ final class NotStored {
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, NOT_ADMITTED -> Decider.CACHE;
             case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
-            case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, SET_COOKIE, NOT_REUSABLE ->
+            case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
         };
     }
@@ -94,6 +95,12 @@ final class NotStored {
                     "The request had "
                             + field
                             + ", which often changes the page, and Vary does not name it.";
+            case TAGS ->
+                    "It has more than "
+                            + CacheTag.MAX_TAGS
+                            + " tags, or one that is not printable ASCII of up to "
+                            + CacheTag.MAX_TAG_CHARS
+                            + " characters. A purge of such a tag could not remove it.";
             case STREAM -> "It is a stream without an end.";
             case VARY -> "The origin says that the response fits no other request, with Vary.";
             case STATUS ->
@@ -124,6 +131,8 @@ final class NotStored {
                                     + " on\". Leave it for pages that differ between visitors.");
             case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM ->
                     Change.of("Nothing has to change: other requests are not affected.");
+            case TAGS ->
+                    Change.of("Let the origin send fewer or shorter tags, for example hashes.");
             case PARTIAL -> Change.of("Let the origin send 206 only to requests with Range.");
             case NOT_UNDERSTOOD -> Change.of("Remove must-understand, or use a common status.");
             case CREDENTIAL ->

@@ -6,6 +6,7 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
@@ -25,11 +26,15 @@ public final class CacheUpdates implements CacheListener {
     private final ActivePurges activePurges;
     private final EdgeMembership edgeMembership;
     private final LocalCache cache;
-    private final long reconciledIndex;
+
     private final PurgeListener purgeListener;
 
     /** Whether the state machine has been restored once. */
     private boolean isStarted;
+
+    // The Raft directory at the start.
+    private long directoryId;
+    private long lastIndex = Long.MAX_VALUE;
 
     /** Observes purges. Called on Raft's event loop. */
     @FunctionalInterface
@@ -44,67 +49,71 @@ public final class CacheUpdates implements CacheListener {
      * @param cluster gets leases and active purges
      * @param edgeMembership gets the edges of the cluster
      * @param cache gets purges and prefetches
-     * @param reconciledIndex purges up to this index are already applied to the slab
      */
     public CacheUpdates(
             RaftCluster cluster,
             EdgeMembership edgeMembership,
             LocalCache cache,
-            long reconciledIndex,
             PurgeListener purgeListener) {
         this.cluster = cluster;
         this.activePurges = cluster.activePurges();
         this.edgeMembership = edgeMembership;
         this.cache = cache;
-        this.reconciledIndex = reconciledIndex;
+
         this.purgeListener = purgeListener;
     }
 
     @Override
-    public void restored(long appliedIndex, List<KvPurge> purges, long unknownIndex) {
-        long appliedBefore = Math.max(cluster.appliedIndex(), 0);
-        // Only the first restore may skip purges that an earlier process applied. Later the slab
-        // may contain older objects again, fetched from a peer that lagged behind.
-        long settledIndex = isStarted ? appliedBefore : Math.max(appliedBefore, reconciledIndex);
+    public void opened(long directoryId, long lastIndex) {
+        this.directoryId = directoryId;
+        this.lastIndex = lastIndex;
+    }
+
+    @Override
+    public void restored(long appliedIndex, PurgeHistory purges) {
+        long settledIndex =
+                isStarted
+                        ? cluster.appliedIndex()
+                        : cache.attach(directoryId, appliedIndex, lastIndex);
         if (isStarted) {
             cache.requestComparison();
         }
         isStarted = true;
-        if (unknownIndex > settledIndex) {
-            LOG.info(
-                    "purges up to index {} are unknown: older cached responses are purged",
-                    unknownIndex);
-            activePurges.markMissed(unknownIndex);
-        }
-        int missed = 0;
-        int removed = 0;
-        for (KvPurge entry : purges) {
-            if (entry.index() > appliedBefore) {
-                Purge purge = purge(entry.purge());
-                activePurges.apply(entry.index(), purge);
-                if (entry.index() > settledIndex) {
-                    removed += cache.apply(entry.index(), purge);
-                    missed++;
-                }
+        long objects = cache.objectCount();
+        // An empty slab does not need the history, which may be long.
+        long skippedIndex = objects == 0 ? appliedIndex : purges.lastDropped();
+        if (skippedIndex > settledIndex) {
+            cache.discardBefore(skippedIndex);
+            if (objects > 0) {
+                LOG.warn(
+                        "removed {} of {} cached objects: the slab has missed purges between index"
+                                + " {} and {}, which the cluster no longer remembers",
+                        objects - cache.objectCount(),
+                        objects,
+                        settledIndex,
+                        skippedIndex);
             }
         }
-        if (missed > 0) {
-            LOG.info("applied {} missed purges, removed {} objects", missed, removed);
-        }
+        purges.forEachAfter(
+                Math.max(settledIndex, skippedIndex),
+                entry -> apply(entry.index(), purge(entry.purge())));
         cluster.purgedUpTo(appliedIndex);
-        cluster.applied(appliedIndex);
+        applied(appliedIndex);
     }
 
     @Override
     public boolean purged(KvPurge entry) {
         Purge purge = purge(entry.purge());
-        activePurges.apply(entry.index(), purge);
-        // Entries since the last snapshot are replayed after a restart. Applying a purge again is
-        // harmless, because it only removes objects that are older.
-        int found = cache.apply(entry.index(), purge);
+        int found = apply(entry.index(), purge);
         cluster.purgedUpTo(entry.index());
         purgeListener.purged(entry.index(), purge, found);
         return found > 0;
+    }
+
+    /** Applying a purge again after a restart is harmless: it only covers older objects. */
+    private int apply(long index, Purge purge) {
+        activePurges.apply(index, purge);
+        return cache.apply(index, purge);
     }
 
     private static Purge purge(EdgeRequest.Purge purge) {
@@ -136,6 +145,7 @@ public final class CacheUpdates implements CacheListener {
 
     @Override
     public void applied(long index) {
+        cache.applied(index);
         cluster.applied(index);
     }
 

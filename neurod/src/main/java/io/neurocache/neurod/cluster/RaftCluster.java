@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class RaftCluster implements Cluster {
     private static final Logger LOG = LoggerFactory.getLogger(RaftCluster.class);
 
-    /** Maximum number of tags and soft-purged keys tracked individually; 65,536 take about 5 MB. */
-    private static final int MAX_TRACKED_NAMES = 65_536;
+    /** Entries for tags, prefixes and soft-purged keys. They take about 12 MB. */
+    private static final int MAX_TRACKED_NAMES = 131_072;
 
     /** Maximum number of asynchronous purges in flight; further ones are dropped. */
     private static final int MAX_ASYNC_PURGES = 256;

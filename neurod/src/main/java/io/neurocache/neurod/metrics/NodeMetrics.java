@@ -315,6 +315,7 @@ public final class NodeMetrics implements AutoCloseable {
                 "purged_swept",
                 "Purged objects whose space was freed in the background.",
                 counters.swept);
+        cache.counter("sweeps", "Visits of all objects to apply purges.", counters.sweeps);
         cache.counter("purged_found", "Requests that found a purged object.", counters.foundPurged);
         cache.counter(
                 "purged_soft_found",

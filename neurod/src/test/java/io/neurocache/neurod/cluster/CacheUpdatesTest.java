@@ -1,126 +1,238 @@
 package io.neurocache.neurod.cluster;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.cluster.protocol.EdgeRequest;
-import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.coherence.LocalCache;
-import io.neurocache.edge.coherence.NameHashes;
-import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Purges reach the slab, also across restarts, snapshots and restored backups. */
 class CacheUpdatesTest {
-    private final FakeClusterAccess access = new FakeClusterAccess();
-    private final RaftCluster cluster =
-            new RaftCluster(access, Duration.ofSeconds(1), System::nanoTime);
-    private final List<String> applied = new ArrayList<>();
-    private int comparisons;
+    private static final long DIRECTORY = 7;
 
-    /** A slab in which only the object "there" exists. */
-    private final class OneObject implements LocalCache {
-        @Override
-        public int apply(long index, Purge purge) {
-            applied.add(index + " " + purge.names());
-            return purge.names().contains("there") ? 1 : 0;
+    @TempDir Path folder;
+
+    private KvStateMachine machine = machine(8 << 20);
+
+    private static KvStateMachine machine(long historyBytes) {
+        return SmallMachines.at(historyBytes, ByteString.EMPTY);
+    }
+
+    private PurgedNode start() throws IOException {
+        return new PurgedNode(folder.resolve("slab"), DIRECTORY, machine);
+    }
+
+    private void copy(String from, String to) throws IOException {
+        Files.copy(folder.resolve(from), folder.resolve(to), REPLACE_EXISTING);
+    }
+
+    @Test
+    void aPurgeReportsWhetherItRemovedAnything() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+            assertTrue(node.purge("'keys':['a','b']"));
+            assertFalse(node.purge("'keys':['a','b']"));
         }
+    }
 
-        @Override
-        public void prefetch(List<String> names) {}
-
-        @Override
-        public void requestComparison() {
-            comparisons++;
+    @ParameterizedTest
+    @ValueSource(strings = {"'keys':['a/1']", "'tags':['t']", "'prefix':'a/'"})
+    void anOlderSlabGetsThePurgesSinceItWasCopied(String purge) throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("a/1", "t");
+            node.store("b/1", "u");
+        }
+        copy("slab", "backup");
+        try (PurgedNode node = start()) {
+            node.purge(purge);
+            node.pass(Duration.ofHours(2));
+        }
+        copy("backup", "slab");
+        try (PurgedNode node = start()) {
+            assertFalse(node.serves("a/1"));
+            assertTrue(node.serves("b/1"));
         }
     }
 
-    private CacheUpdates updates(long reconciledIndex) {
-        EdgeMembership edgeMembership = new EdgeMembership(access, 1, _ -> {});
-        return new CacheUpdates(
-                cluster, edgeMembership, new OneObject(), reconciledIndex, (_, _, _) -> {});
+    @Test
+    void aPurgeThatWasNotSweptIsActiveAgainAfterARestart() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+            node.purge("'tags':['t']");
+            node.purge("'keys':['other']");
+        }
+        try (PurgedNode node = start()) {
+            assertFalse(node.serves("a"));
+        }
     }
 
-    private static KvPurge purge(long index, EdgeRequest.Purge.Target target, String... names) {
-        List<ByteString> bytes = List.of(names).stream().map(ByteString::utf8).toList();
-        return new KvPurge(index, new EdgeRequest.Purge(1, target, bytes, false));
+    @ParameterizedTest
+    @ValueSource(strings = {"'keys':['x']", "'tags':['x']"})
+    void aKilledNodeDoesNotNeedThePurgesBeforeItsCheckpoint(String purge) throws IOException {
+        machine = machine(100);
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+            IntStream.range(0, 10).forEach(_ -> node.purge(purge));
+            node.pass(Duration.ofHours(1));
+            copy("slab", "killed");
+        }
+        copy("killed", "slab");
+        try (PurgedNode node = start()) {
+            assertTrue(node.serves("a"));
+            assertEquals(0, node.counters.purgesApplied.sum());
+        }
     }
 
     @Test
-    void anAppliedPurgeIsActiveAndReportsWhetherItRemovedAnything() {
-        CacheUpdates updates = updates(0);
-        assertTrue(updates.purged(purge(3, EdgeRequest.Purge.Target.KEYS, "a", "there")));
-        assertFalse(updates.purged(purge(4, EdgeRequest.Purge.Target.TAGS, "t")));
-        assertEquals(List.of("3 [a, there]", "4 [t]"), applied);
-        long[] tags = NameHashes.tags(List.of("t"));
-        assertEquals(Verdict.PURGED, cluster.activePurges().verdict(3, "k", tags));
-        assertEquals(Verdict.CURRENT, cluster.activePurges().verdict(4, "k", tags));
+    void aNodeThatMissedMoreThanTheHistoryLosesItsObjectsButAcceptsThoseOfPeers()
+            throws IOException {
+        machine = machine(100);
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+        }
+        IntStream.range(0, 10).forEach(_ -> PurgedNode.commit(machine, "'keys':['x']"));
+        try (PurgedNode node = start()) {
+            assertEquals(0, node.objectCount());
+            assertEquals(Verdict.CURRENT, node.cluster.activePurges().verdict(0, "a", new long[0]));
+        }
     }
 
     @Test
-    void appliesOnlyMissedPurgesAtTheStart() {
-        CacheUpdates updates = updates(5);
-        updates.restored(
-                9,
-                List.of(
-                        purge(4, EdgeRequest.Purge.Target.TAGS, "t"),
-                        purge(5, EdgeRequest.Purge.Target.KEYS, "b"),
-                        purge(8, EdgeRequest.Purge.Target.KEYS, "c")),
-                2);
-        assertEquals(List.of("8 [c]"), applied);
-        // The purge of the tag is active, although it was already applied to the slab.
-        assertEquals(
-                Verdict.PURGED,
-                cluster.activePurges().verdict(3, "k", NameHashes.tags(List.of("t"))));
-        assertEquals(9, cluster.appliedIndex());
+    void aSnapshotOfTheLeaderAppliesTheSkippedPurges() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+            node.store("b", "u");
+            node.purge("'tags':['x']");
+            PurgedNode.commit(machine, "'keys':['a']");
+            assertEquals(0, node.comparisons);
+            node.updates.restored(machine.appliedIndex(), machine.purges());
+
+            assertFalse(node.serves("a"));
+            assertTrue(node.serves("b"));
+            assertEquals(2, node.counters.purgesApplied.sum());
+            assertEquals(2, node.cluster.appliedIndex());
+            assertEquals(1, node.comparisons);
+        }
     }
 
     @Test
-    void anUnknownPurgeMayCoverAnythingOlder() {
-        CacheUpdates updates = updates(5);
-        updates.restored(9, List.of(), 7);
-        assertEquals(Verdict.PURGED, cluster.activePurges().verdict(6, "k", new long[0]));
-        assertEquals(Verdict.CURRENT, cluster.activePurges().verdict(7, "k", new long[0]));
+    void theSlabOfAnotherDirectoryIsEmptied() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+        }
+        try (PurgedNode node = new PurgedNode(folder.resolve("slab"), DIRECTORY + 1, machine)) {
+            assertEquals(0, node.objectCount());
+        }
     }
 
     @Test
-    void aSnapshotFromTheLeaderAppliesSkippedPurges() {
-        CacheUpdates updates = updates(0);
-        updates.purged(purge(3, EdgeRequest.Purge.Target.TAGS, "t"));
-        updates.applied(3);
-        applied.clear();
-        updates.restored(
-                20,
-                List.of(
-                        purge(3, EdgeRequest.Purge.Target.TAGS, "t"),
-                        purge(11, EdgeRequest.Purge.Target.KEYS, "k")),
-                0);
-        assertEquals(List.of("11 [k]"), applied);
-        assertEquals(20, cluster.appliedIndex());
+    void objectsThatAreNewerThanTheLogAreRemoved() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("old", "t");
+            node.purge("'keys':['x']");
+            node.store("new", "t");
+        }
+        machine = machine(1000);
+        try (PurgedNode node = start()) {
+            assertTrue(node.serves("old"));
+            assertFalse(node.serves("new"), "the next purge has its index and would miss it");
+        }
     }
 
     @Test
-    void reconcilesOnlyAfterASnapshotFromAnotherServer() {
-        CacheUpdates updates = updates(0);
-        updates.restored(3, List.of(), 0);
-        assertEquals(0, comparisons, "the server's own snapshot at the start");
-        updates.restored(20, List.of(), 0);
-        assertEquals(1, comparisons);
+    void aPurgeThatTheLogHasLostBeforeItsSweepStaysInEffect() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+            node.purge("'tags':['t']");
+        }
+        machine = machine(1000);
+        try (PurgedNode node = start()) {
+            assertFalse(node.serves("a"));
+        }
     }
 
-    /** A lagging peer may have sent an object that an earlier process had already purged. */
+    /** A lagging peer may send an object that an earlier process had already purged. */
     @Test
-    void objectsStoredSinceTheStartAreSubjectToOlderPurges() {
-        CacheUpdates updates = updates(9);
-        updates.restored(3, List.of(), 0);
-        assertTrue(updates.purged(purge(4, EdgeRequest.Purge.Target.KEYS, "there")));
-        updates.restored(9, List.of(purge(6, EdgeRequest.Purge.Target.KEYS, "b")), 5);
-        assertEquals(List.of("4 [there]", "6 [b]"), applied);
-        assertEquals(Verdict.PURGED, cluster.activePurges().verdict(4, "k", new long[0]));
+    void objectsStoredBeforeTheLogIsAppliedAgainAreSubjectToOlderPurges() throws IOException {
+        try (PurgedNode node = start()) {
+            node.purge("'keys':['a']");
+        }
+        KvStateMachine complete = machine;
+        machine = machine(1000);
+        try (PurgedNode node = start()) {
+            node.store("a", "t");
+        }
+        machine = complete;
+        try (PurgedNode node = start()) {
+            assertFalse(node.serves("a"));
+        }
+    }
+
+    @Test
+    void purgesThatOutrunTheSweepAreNotForgottenAndCoverNothingElse() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("first", "0-0");
+            node.store("soft", "s", Provenance.ORIGIN);
+            node.store("unrelated", "u");
+            node.purge("'tags':['s'],'soft':true");
+            for (int i = 0; i < 140; i++) {
+                String prefix = "'" + i + "-";
+                String tags =
+                        IntStream.range(0, 1000)
+                                .mapToObj(tag -> prefix + tag + "'")
+                                .collect(Collectors.joining(","));
+                node.purge("'tags':[" + tags + "]");
+                assertFalse(node.cluster.activePurges().isFull());
+            }
+            assertTrue(node.cluster.activePurges().droppedIndex() > 2);
+            assertFalse(node.serves("first"));
+            assertFalse(node.serves("soft"));
+            assertTrue(node.serves("unrelated"));
+        }
+    }
+
+    @Test
+    void aDayOfTenPurgesASecondLosesNothingElseAndRarelySweeps() throws IOException {
+        long sweeps = 0;
+        for (int run = 0; run < 3; run++) {
+            try (PurgedNode node = start()) {
+                for (int i = 0; run == 0 && i < 1000; i++) {
+                    node.store("p/" + i * 863 + "/page", "t" + i * 863, Provenance.ORIGIN);
+                    node.store("upload/" + i, "u" + i);
+                }
+                for (int i = run * 288_000; i < (run + 1) * 288_000; i++) {
+                    node.purge(
+                            switch (i % 4) {
+                                case 0 -> "'keys':['p/" + i + "/page']";
+                                case 1 -> "'keys':['p/" + i + "/page'],'soft':true";
+                                case 2 -> "'tags':['t" + i + "']";
+                                default -> "'prefix':'p/" + i + "/'";
+                            });
+                    node.pass(Duration.ofMillis(100));
+                }
+                for (int i = 0; i < 1000; i++) {
+                    boolean isPurged = i * 863 < (run + 1) * 288_000;
+                    assertEquals(!isPurged, node.serves("p/" + i * 863 + "/page"), "page " + i);
+                    assertTrue(node.serves("upload/" + i), "upload " + i);
+                }
+                sweeps += node.counters.sweeps.sum();
+            }
+        }
+        assertTrue(sweeps >= 24 && sweeps <= 24 + 3 * 6, "sweeps: " + sweeps);
     }
 }

@@ -7,8 +7,6 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -16,31 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntBiFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the real {@link RaftCluster}, {@link CacheUpdates} and {@link PurgeCheckpoint} for a
- * simulation. Confined to one thread.
+ * Assembles the real {@link RaftCluster} and {@link CacheUpdates} for a simulation. Confined to one
+ * thread.
  */
 public final class ClusterRig {
     private final RaftCluster cluster;
     private final CacheUpdates updates;
-    private final PurgeCheckpoint checkpoint;
 
     /** Keeps a slab's checkpoint across restarts of the process and the machine. */
-    public static final class MemoryStorage implements PurgeCheckpoint.Storage {
-        private @Nullable String text;
-
-        @Override
-        public @Nullable String read() {
-            return text;
-        }
-
-        @Override
-        public void write(String written) {
-            text = written;
-        }
-    }
+    public static final class MemoryStorage {}
 
     /**
      * Creates the cluster of an edge that starts.
@@ -59,7 +43,7 @@ public final class ClusterRig {
             LongSupplier nanoClock,
             BiConsumer<LongFunction<Request>, Consumer<Reply>> leader,
             ToIntBiFunction<Long, Purge> edge) {
-        checkpoint = new PurgeCheckpoint(storage, bootId);
+
         ClusterAccess access =
                 new FakeClusterAccess() {
                     @Override
@@ -73,12 +57,30 @@ public final class ClusterRig {
                 new CacheUpdates(
                         cluster,
                         new EdgeMembership(access, member, _ -> {}),
-                        new PurgedCache(edge),
-                        unchecked(checkpoint::load),
+                        new PurgedCache(edge, cluster),
                         (_, _, _) -> {});
     }
 
-    private record PurgedCache(ToIntBiFunction<Long, Purge> edge) implements LocalCache {
+    private record PurgedCache(ToIntBiFunction<Long, Purge> edge, Cluster cluster)
+            implements LocalCache {
+        @Override
+        public long attach(long owner, long appliedIndex, long lastIndex) {
+            return 0;
+        }
+
+        @Override
+        public void applied(long index) {}
+
+        @Override
+        public long objectCount() {
+            return 1;
+        }
+
+        @Override
+        public void discardBefore(long index) {
+            cluster.activePurges().apply(index, new Purge(Purge.Target.ALL, List.of(), false));
+        }
+
         @Override
         public int apply(long index, Purge purge) {
             return edge.applyAsInt(index, purge);
@@ -89,35 +91,6 @@ public final class ClusterRig {
 
         @Override
         public void requestComparison() {}
-    }
-
-    /** Saves the checkpoint, as the daemon does periodically. */
-    public void checkpoint(long settledIndex) {
-        unchecked(() -> {
-            checkpoint.save(settledIndex);
-            return settledIndex;
-        });
-    }
-
-    /** Saves the checkpoint after the slab was closed. */
-    public void closed(long settledIndex) {
-        unchecked(() -> {
-            checkpoint.saveClosed(settledIndex);
-            return settledIndex;
-        });
-    }
-
-    private interface Access {
-        long run() throws IOException;
-    }
-
-    /** Storage in memory does not fail. */
-    private static long unchecked(Access access) {
-        try {
-            return access.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Returns the interface for the edge. */

@@ -41,7 +41,9 @@ class ForeignSlabIT {
             assertEquals("page", new String(node.get("/cache/page").body(), US_ASCII));
             assertEquals(0, node.stop());
             assertTrue(
-                    node.complaints().stream().allMatch(line -> line.contains("emptied the cache")),
+                    node.complaints().stream()
+                            .allMatch(line ->
+                                    line.contains("was not filled with this Raft directory")),
                     node::log);
             return objects;
         }

@@ -76,7 +76,7 @@ final class EdgeProcess {
 
     /** Saves the purge checkpoint periodically. */
     private void checkpoint() {
-        clusterRig.checkpoint(walks.settledIndex(cluster.appliedIndex()));
+
         edges.hosts.after(id, 1 + edges.plan.leaseMicros() / 2, this::checkpoint);
     }
 
@@ -84,7 +84,6 @@ final class EdgeProcess {
     void stop() {
         long settledIndex = walks.settledIndex(cluster.appliedIndex());
         slab.close();
-        clusterRig.closed(settledIndex);
     }
 
     long appliedIndex() {

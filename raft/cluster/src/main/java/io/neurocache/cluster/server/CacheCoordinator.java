@@ -72,7 +72,7 @@ final class CacheCoordinator {
     /** Reports a new state machine to the cache. */
     void setStateMachine(KvStateMachine kv) {
         if (cache != null) {
-            cache.restored(kv.appliedIndex(), kv.purges(), kv.lastDroppedPurge());
+            cache.restored(kv.appliedIndex(), kv.purges());
             edgesChanged(kv);
         }
     }

@@ -2,6 +2,7 @@ package io.neurocache.cluster.server;
 
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import java.util.List;
 
@@ -9,19 +10,26 @@ import java.util.List;
  * The local cache of a server. It receives purges in log order, and the leases that allow it to
  * serve without revalidation (docs/internals/decisions/0009).
  *
- * <p>Called on the server's event loop, so it must return at once. The first call is {@link
- * #restored}, before the server listens.
+ * <p>Called on the server's event loop, so it must return at once. The first calls are {@link
+ * #opened} and {@link #restored}, before the server listens.
  */
 public interface CacheListener {
+
+    /**
+     * Called once at startup, with the Raft directory that the server has found.
+     *
+     * @param directoryId identifies the directory, and with it the log that indexes refer to
+     * @param lastIndex the index of the last entry in its log
+     */
+    default void opened(long directoryId, long lastIndex) {}
 
     /**
      * Called at startup and after a leader's snapshot was loaded. Purges may have been skipped.
      *
      * @param appliedIndex the last applied index
-     * @param purges the latest purges up to that index, oldest first
-     * @param lastDropped the index of the last purge that is missing from the list; 0 if none is
+     * @param purges the latest purges up to that index; valid during the call
      */
-    void restored(long appliedIndex, List<KvPurge> purges, long lastDropped);
+    void restored(long appliedIndex, PurgeHistory purges);
 
     /** Carries out a purge that was applied. Returns whether it covered a stored object. */
     boolean purged(KvPurge purge);

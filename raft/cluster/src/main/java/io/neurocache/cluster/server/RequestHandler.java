@@ -76,6 +76,9 @@ final class RequestHandler implements ReplicatedState.Listener {
                         new LeaderTransport(),
                         driver.nanoTime());
         state.setListener(this);
+        if (cache != null) {
+            cache.opened(driver.directoryId(), driver.node().lastIndex());
+        }
         caches.setStateMachine(state.kv());
     }
 

@@ -15,7 +15,7 @@ public final class KvSnapshot implements AutoCloseable {
     private final KvTable.View view;
     private final SessionTable sessions;
     private final long lastDroppedPurge;
-    private final List<KvPurge> purges;
+
     private final long cacheEntries;
     private final ByteString catalogHand;
     private final long catalogClearedAt;
@@ -32,7 +32,7 @@ public final class KvSnapshot implements AutoCloseable {
         this.view = view;
         this.sessions = sessions;
         this.lastDroppedPurge = purges.lastDropped();
-        this.purges = purges.list();
+
         this.cacheEntries = catalog.count();
         this.catalogHand = catalog.hand();
         this.catalogClearedAt = catalog.clearedAt();
@@ -54,10 +54,6 @@ public final class KvSnapshot implements AutoCloseable {
 
     long lastDroppedPurge() {
         return lastDroppedPurge;
-    }
-
-    List<KvPurge> purges() {
-        return purges;
     }
 
     long cacheEntries() {

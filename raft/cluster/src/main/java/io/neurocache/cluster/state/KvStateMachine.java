@@ -46,12 +46,18 @@ public final class KvStateMachine {
         this(
                 table,
                 new SessionTable(SessionTable.MAX_BYTES),
-                new PurgeHistory(PurgeHistory.MAX_BYTES),
+                PurgeHistory.MAX_BYTES,
                 Catalog.MAX_ENTRIES);
     }
 
-    KvStateMachine(KvTable table, SessionTable sessions, PurgeHistory purges, long maxEntries) {
-        this(table, sessions, purges, new Catalog(table, maxEntries), new EdgeTable(), 0);
+    KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes, long maxEntries) {
+        this(
+                table,
+                sessions,
+                new PurgeHistory(table, purgeBytes),
+                new Catalog(table, maxEntries),
+                new EdgeTable(),
+                0);
         Check.argument(table.size() == 0, "the table must be empty", table.size());
     }
 
@@ -80,7 +86,7 @@ public final class KvStateMachine {
      */
     public static KvStateMachine resume(KvTable table, InputStream in) throws IOException {
         SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        PurgeHistory purges = new PurgeHistory(PurgeHistory.MAX_BYTES);
+        PurgeHistory purges = new PurgeHistory(table, PurgeHistory.MAX_BYTES);
         Catalog kept = new Catalog(new EmptyKvTable(), Catalog.MAX_ENTRIES);
         EdgeTable edges = new EdgeTable();
         SnapshotMeta meta =
@@ -101,14 +107,14 @@ public final class KvStateMachine {
      */
     public static SnapshotMeta readMeta(InputStream in) throws IOException {
         SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        PurgeHistory purges = new PurgeHistory(PurgeHistory.MAX_BYTES);
+        PurgeHistory purges = new PurgeHistory(new EmptyKvTable(), PurgeHistory.MAX_BYTES);
         Catalog catalog = new Catalog(new EmptyKvTable(), Catalog.MAX_ENTRIES);
         return new SnapshotReader(new EmptyKvTable(), sessions, purges, catalog, new EdgeTable())
                 .read(in);
     }
 
     /**
-     * Writes everything except the keys, in the format of a snapshot.
+     * Writes everything that is not in the table, in the format of a snapshot.
      *
      * @param meta the position of the state machine
      */
@@ -127,7 +133,7 @@ public final class KvStateMachine {
 
     /** Returns the number of keys. */
     public long keys() {
-        return table.size() - catalog.count();
+        return table.size() - catalog.count() - purges.count();
     }
 
     /** Returns the number of catalog entries. */
@@ -155,19 +161,14 @@ public final class KvStateMachine {
         return sessions.size();
     }
 
-    /** Returns the remembered purges, oldest first. */
-    public List<KvPurge> purges() {
-        return purges.list();
+    /** Returns the remembered purges. */
+    public PurgeHistory purges() {
+        return purges;
     }
 
     /** Returns the announced edges, ordered by member id. */
     public List<KnownEdge> edges() {
         return edges.list().stream().map(EdgeTable.Announcement::edge).toList();
-    }
-
-    /** Returns the index of the last purge that is no longer remembered; 0 if there is none. */
-    public long lastDroppedPurge() {
-        return purges.lastDropped();
     }
 
     /**
@@ -371,7 +372,7 @@ public final class KvStateMachine {
             if (!restored) {
                 table.clear();
                 sessions.clear(0);
-                purges.clear(0);
+                purges.resume(0);
                 catalog.clear();
                 edges.clear();
             }

@@ -33,7 +33,7 @@ final class ScanPage<T> {
     /** Reads a page of keys. */
     static Reply.Scanned ofKeys(KvTable table, KvRequest.Scan scan) {
         ScanPage<Reply.Item> page = new ScanPage<>(scan.limit());
-        // Catalog cells are in the same table, before the first key.
+        // Purges and catalog cells are in the same table, before the first key.
         boolean isAll = scan.prefix().length() == 0 && scan.after().length() == 0;
         table.scan(
                 scan.prefix(),

@@ -86,7 +86,7 @@ final class SnapshotReader {
     SnapshotMeta read(InputStream in) throws IOException {
         table.clear();
         sessions.clear(0);
-        purges.clear(0);
+
         catalog.clear();
         edges.clear();
         try (in;
@@ -122,7 +122,9 @@ final class SnapshotReader {
             session(parser);
         }
         expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated sessions");
-        if (version >= VERSION_WITH_PURGES) {
+        if (version < VERSION_WITH_PURGES) {
+            purges.resume(0);
+        } else {
             purges(parser);
             if (version >= VERSION_WITH_EDGES) {
                 edges(parser);
@@ -264,7 +266,7 @@ final class SnapshotReader {
     private void purges(JsonParser parser) throws IOException {
         long lastDropped = number(parser, "forgottenPurges");
         expect(lastDropped >= 0 && lastDropped <= lastIncludedIndex, "purge index out of range");
-        purges.clear(lastDropped);
+        purges.resume(lastDropped);
         field(parser, "purges", JsonToken.START_ARRAY);
         while (parser.nextToken() == JsonToken.START_OBJECT) {
             long index = number(parser, "index");

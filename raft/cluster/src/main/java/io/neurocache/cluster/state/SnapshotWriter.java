@@ -66,7 +66,8 @@ public final class SnapshotWriter {
         line.ascii("\n],\n\"forgottenPurges\":").number(snapshot.lastDroppedPurge());
         line.ascii(",\n\"purges\":[");
         lines = 0;
-        snapshot.purges().forEach(this::purge);
+        snapshot.view().scan(this::purge);
+        long purges = lines;
         line.ascii("\n],\n\"edges\":[");
         lines = 0;
         snapshot.edges().forEach(this::edge);
@@ -79,7 +80,7 @@ public final class SnapshotWriter {
         beginKeys();
         long all = snapshot.view().size();
         Check.invariant(all == 0 || entries == snapshot.cacheEntries(), "missing entries", entries);
-        Check.invariant(entries + lines == all, "missing keys", lines);
+        Check.invariant(purges + entries + lines == all, "missing keys", lines);
         line.ascii("\n],\n\"end\":{\"sessions\":").number(snapshot.sessions().size());
         line.ascii(",\"entries\":").number(entries);
         line.ascii(",\"keys\":").number(lines).ascii("}}\n");
@@ -90,7 +91,7 @@ public final class SnapshotWriter {
     private boolean inOrder(KvEntry cell) {
         if (CatalogCells.isCatalogKey(cell.key())) {
             entry(CatalogCells.entry(cell));
-        } else {
+        } else if (!PurgeHistory.isPurge(cell)) {
             beginKeys();
             key(cell);
         }
@@ -124,11 +125,16 @@ public final class SnapshotWriter {
         line.ascii(announcement.edge().isDrained() ? ",\"drained\":true}" : "}");
     }
 
-    private void purge(KvPurge purge) {
+    /** Writes the next cell of the table if it is a purge. Returns whether it is. */
+    private boolean purge(KvEntry cell) {
+        if (!PurgeHistory.isPurge(cell)) {
+            return false;
+        }
         next();
-        line.ascii("{\"index\":").number(purge.index());
-        purge.purge().writeFields(line);
+        line.ascii("{\"index\":").number(cell.index());
+        PurgeHistory.purge(cell).purge().writeFields(line);
         line.write('}');
+        return true;
     }
 
     private void session(String client, ClientSession session) {

@@ -9,6 +9,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
@@ -125,7 +126,7 @@ class PassingMemberTest {
         }
 
         @Override
-        public void restored(long appliedIndex, List<KvPurge> purges, long lastDropped) {}
+        public void restored(long appliedIndex, PurgeHistory purges) {}
 
         @Override
         public boolean purged(KvPurge purge) {

@@ -19,6 +19,7 @@ import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.ErrorCode;
@@ -58,10 +59,10 @@ class PurgeIT {
         private volatile long lastDropped = -1;
 
         @Override
-        public void restored(long appliedIndex, List<KvPurge> known, long forgottenUpTo) {
-            known.forEach(purge -> purges.put(purge.index(), purge.purge()));
+        public void restored(long appliedIndex, PurgeHistory known) {
+            known.forEachAfter(0, purge -> purges.put(purge.index(), purge.purge()));
             applied = appliedIndex;
-            lastDropped = forgottenUpTo;
+            lastDropped = known.lastDropped();
         }
 
         @Override

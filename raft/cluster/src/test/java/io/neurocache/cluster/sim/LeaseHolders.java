@@ -5,6 +5,7 @@ import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,7 @@ final class LeaseHolders implements Edges {
         private long leaseEnd;
 
         @Override
-        public void restored(long index, List<KvPurge> purges, long lastDropped) {
+        public void restored(long index, PurgeHistory purges) {
             appliedIndex = index;
         }
 

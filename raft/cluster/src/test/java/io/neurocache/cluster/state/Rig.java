@@ -29,7 +29,7 @@ final class Rig {
                 new KvStateMachine(
                         new HeapTable(),
                         new SessionTable(sessionBytes),
-                        new PurgeHistory(PurgeHistory.MAX_BYTES),
+                        PurgeHistory.MAX_BYTES,
                         Catalog.MAX_ENTRIES);
     }
 

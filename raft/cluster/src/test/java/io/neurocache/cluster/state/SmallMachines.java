@@ -22,7 +22,7 @@ public final class SmallMachines {
                 new KvStateMachine(
                         new HeapTable(),
                         new SessionTable(SessionTable.MAX_BYTES),
-                        new PurgeHistory(purgeBytes),
+                        purgeBytes,
                         Catalog.MAX_ENTRIES);
         if (snapshot.length() > 0) {
             try {

@@ -270,7 +270,7 @@ class SnapshotTest {
                         1,
                         table.view(),
                         new SessionTable(1 << 20),
-                        new PurgeHistory(1 << 20),
+                        new PurgeHistory(table, 1 << 20),
                         new Catalog(table, 1),
                         new EdgeTable())) {
             SnapshotWriter.write(snapshot, new SnapshotMeta(1, 1, Rig.THREE), out);

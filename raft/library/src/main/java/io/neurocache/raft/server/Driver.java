@@ -32,6 +32,7 @@ public final class Driver {
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final RaftNode node;
+    private final long directoryId;
     private final Peers peers;
     private final Snapshots snapshots;
     private final Replica replica;
@@ -58,6 +59,7 @@ public final class Driver {
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.node = node;
+        this.directoryId = storage.directoryId();
         this.peers = peers;
         this.snapshots = snapshots;
         this.replica =
@@ -113,6 +115,11 @@ public final class Driver {
     /** Returns the core, to read its state. Only the replica passes events to it. */
     public RaftNode node() {
         return node;
+    }
+
+    /** Returns the ID of the data directory. */
+    public long directoryId() {
+        return directoryId;
     }
 
     /** Returns the known addresses of the members. */

@@ -181,11 +181,6 @@ final class HardStateFiles implements Closeable {
         return readEither(disk, directory).getInt(NODE_ID_OFFSET);
     }
 
-    /** Returns the id of the log that the files belong to. */
-    static long logId(Disk disk, Path directory) throws IOException {
-        return readEither(disk, directory).getLong(LOG_ID_OFFSET);
-    }
-
     private static ByteBuffer readEither(Disk disk, Path directory) throws IOException {
         for (int i = 0; i < COUNT; i++) {
             ByteBuffer bytes = readValid(disk, path(directory, i));

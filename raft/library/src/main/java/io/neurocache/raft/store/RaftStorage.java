@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -133,19 +132,6 @@ public final class RaftStorage implements AutoCloseable {
      */
     public static int nodeId(Path directory) throws IOException {
         return HardStateFiles.nodeId(RealDisk.INSTANCE, directory.toAbsolutePath());
-    }
-
-    /**
-     * Returns the {@linkplain #directoryId() id} of a directory without opening it; empty if no
-     * server has used it.
-     *
-     * @throws StorageException if its state is damaged
-     */
-    public static OptionalLong directoryId(Path directory) throws IOException {
-        Path absolute = directory.toAbsolutePath();
-        return HardStateFiles.isAbsent(RealDisk.INSTANCE, absolute)
-                ? OptionalLong.empty()
-                : OptionalLong.of(directoryId(HardStateFiles.logId(RealDisk.INSTANCE, absolute)));
     }
 
     private static long directoryId(long logId) {

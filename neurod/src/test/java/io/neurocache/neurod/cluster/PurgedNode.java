@@ -1,0 +1,166 @@
+package io.neurocache.neurod.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.KvResult;
+import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.coherence.LocalCache;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.eviction.LruPolicy;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.StoredHead.Provenance;
+import io.neurocache.edge.store.StoredObjects;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.raft.ByteString;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The real way of a purge from the state machine into the slab, in virtual time. Confined to one
+ * thread.
+ */
+final class PurgedNode implements LocalCache, AutoCloseable {
+    private static final Freshness FRESH =
+            new Freshness(0, 0, 1L << 40, 0, 0, false, false, Freshness.Source.EXPLICIT);
+
+    final EdgeCounters counters = new EdgeCounters();
+    final RaftCluster cluster;
+    final CacheUpdates updates;
+    int comparisons;
+
+    private final EmbeddedChannel time = new EmbeddedChannel();
+    private final KvStateMachine machine;
+    private final ResponseStore store;
+    private final StoredObjects objects;
+
+    /** Starts a node whose Raft directory has this ID, and a log that is applied to its end. */
+    PurgedNode(Path slab, long directoryId, KvStateMachine machine) throws IOException {
+        this.machine = machine;
+        time.freezeTime();
+        LoopEnvironment environment =
+                new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new SplittableRandom(1));
+        FakeClusterAccess access = new FakeClusterAccess();
+        cluster = new RaftCluster(access, Duration.ofSeconds(1), environment::nanoTime);
+        store =
+                ResponseStore.open(
+                        SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES),
+                        LruPolicy::new,
+                        EvictionListener.NONE,
+                        counters);
+        objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
+        updates =
+                new CacheUpdates(
+                        cluster, new EdgeMembership(access, 1, _ -> {}), this, (_, _, _) -> {});
+        updates.opened(directoryId, machine.appliedIndex());
+        updates.restored(machine.appliedIndex(), machine.purges());
+    }
+
+    /** Commits a purge that no node hears of. Its fields are JSON with single quotes. */
+    static KvPurge commit(KvStateMachine machine, String fields) {
+        String request = "{'op':'purge','id':1," + fields + "}";
+        KvResult.Purged result =
+                (KvResult.Purged)
+                        machine.apply(
+                                machine.appliedIndex() + 1,
+                                ByteString.utf8(request.replace('\'', '"')));
+        return new KvPurge(result.index(), result.purge());
+    }
+
+    /** Commits a purge and applies it. Returns whether it found an object. */
+    boolean purge(String fields) {
+        boolean isFound = updates.purged(commit(machine, fields));
+        updates.applied(machine.appliedIndex());
+        return isFound;
+    }
+
+    /** Stores an upload, which no origin could replace. */
+    void store(String key, String tag) {
+        store(key, tag, Provenance.UPLOAD);
+    }
+
+    void store(String key, String tag, Provenance provenance) {
+        Fields fields = Fields.of("Cache-Tag", tag);
+        byte[] meta = StoredHead.encode(provenance, 0, 200, FRESH, cluster.appliedIndex(), fields);
+        long handle = store.writer(CacheKey.bytes(key), meta, 0).commit();
+        assertNotEquals(Slab.NONE, handle);
+        store.slab().release(handle);
+    }
+
+    /** Returns whether the object of a key would be a fresh hit. */
+    boolean serves(String key) {
+        long handle = objects.variants().acquire(key, 0, Fields.EMPTY);
+        if (handle == Slab.NONE) {
+            return false;
+        }
+        StoredHead head = Objects.requireNonNull(StoredHead.read(store.slab().meta(handle)));
+        ActivePurges purges = cluster.activePurges();
+        boolean isHit =
+                head.verdict(purges, key) == Verdict.CURRENT && head.freshness().equals(FRESH);
+        store.slab().release(handle);
+        return isHit;
+    }
+
+    void pass(Duration duration) {
+        time.advanceTimeBy(duration.toNanos(), TimeUnit.NANOSECONDS);
+        time.runPendingTasks();
+    }
+
+    @Override
+    public long attach(long owner, long appliedIndex, long lastIndex) {
+        return objects.attach(owner, appliedIndex, lastIndex);
+    }
+
+    @Override
+    public void applied(long index) {
+        objects.applied(index);
+    }
+
+    @Override
+    public long objectCount() {
+        return store.slab().stats().objects();
+    }
+
+    @Override
+    public void discardBefore(long index) {
+        objects.discardBefore(index);
+    }
+
+    @Override
+    public int apply(long index, Purge purge) {
+        return objects.apply(index, purge);
+    }
+
+    @Override
+    public void prefetch(List<String> names) {
+        throw new AssertionError("no purge prefetches");
+    }
+
+    @Override
+    public void requestComparison() {
+        comparisons++;
+    }
+
+    @Override
+    public void close() throws IOException {
+        objects.close();
+        store.close();
+    }
+}
