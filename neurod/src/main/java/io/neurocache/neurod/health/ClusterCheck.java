@@ -62,9 +62,11 @@ final class ClusterCheck {
                             "",
                             0,
                             status.leader() == HardState.NONE
-                                    ? "The disk has damaged Raft data. Replacing it needs a leader."
-                                    : "The disk has damaged Raft data. The leader is replacing it.",
-                            "Check the disk. If most nodes report this and there is no leader,"
+                                    ? "The Raft data is damaged or a copy. Completing it needs a"
+                                          + " leader."
+                                    : "The Raft data is damaged or a copy. The leader is completing"
+                                            + " it.",
+                            "Start all voters, and check the disk. If there is still no leader,"
                                     + " restore a snapshot: neuroctl snapshot restore --help"));
         }
         if (status.role().equals(NodeStatus.LOST_DISK)) {

@@ -102,6 +102,12 @@ public sealed interface Effect {
      */
     record Ignored(Message message, String reason) implements Effect {}
 
+    /**
+     * Stop the server. A true voter leads with a log that contradicts committed entries, so a
+     * majority has forgotten them. Following it would destroy what may be their last copy.
+     */
+    record Diverged(int leader) implements Effect {}
+
     /** The active configuration has changed. */
     record ConfigurationChanged(long index, Configuration configuration) implements Effect {}
 }

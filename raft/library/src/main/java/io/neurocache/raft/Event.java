@@ -33,6 +33,12 @@ public sealed interface Event {
     record Connected(int server, long directoryId, long configurationTerm, long configurationIndex)
             implements Event {}
 
+    /** Follows each {@link Connected} of another server, before any of its messages. */
+    record Reported(int server, LogReport report) implements Event {}
+
+    /** It is time to persist a {@link Checkpoint}: about once a second, and before a stop. */
+    record CheckpointDue() implements Event {}
+
     /** A message has arrived. */
     record Received(Message message) implements Event {}
 

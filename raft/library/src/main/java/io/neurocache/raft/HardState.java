@@ -12,15 +12,20 @@ package io.neurocache.raft;
  * @param currentTerm the latest term the server has seen; 0 before the first
  * @param votedFor the candidate that received its vote in that term, or {@link #NONE}
  * @param repairIndex the index of the last entry of the lost log; 0 while the log is complete
- * @param repairTerm the term of that entry
+ * @param repairTerm the term of that entry; higher than any while it is {@linkplain #isRolledBack
+ *     unknown}
+ * @param checkpoint reveals logs that were rolled back. No message waits for it
  */
-public record HardState(long currentTerm, int votedFor, long repairIndex, long repairTerm) {
+public record HardState(
+        long currentTerm, int votedFor, long repairIndex, long repairTerm, Checkpoint checkpoint) {
 
     /** Stands for no server. */
     public static final int NONE = 0;
 
     /** The state of a new server. */
     public static final HardState INITIAL = new HardState(0, NONE);
+
+    private static final long UNKNOWN_TERM = Long.MAX_VALUE;
 
     /** Checks the ranges. */
     public HardState {
@@ -34,14 +39,41 @@ public record HardState(long currentTerm, int votedFor, long repairIndex, long r
         this(currentTerm, votedFor, 0, 0);
     }
 
+    /** Creates a state without a checkpoint. */
+    public HardState(long currentTerm, int votedFor, long repairIndex, long repairTerm) {
+        this(currentTerm, votedFor, repairIndex, repairTerm, Checkpoint.NONE);
+    }
+
     /** Returns whether a leader has yet to replace entries that a damaged disk has lost. */
     public boolean isRepairing() {
         return repairIndex > 0;
     }
 
+    /**
+     * Returns whether the server has an older copy of its data, and does not know yet what it lost.
+     */
+    public boolean isRolledBack() {
+        return repairTerm == UNKNOWN_TERM;
+    }
+
+    /** Returns this state after a rollback. No log counts as up to date then. */
+    public HardState rolledBack() {
+        return repairing(Math.max(1, repairIndex), UNKNOWN_TERM);
+    }
+
+    /** Returns this state with a complete log. */
+    public HardState repaired() {
+        return new HardState(currentTerm, votedFor, 0, 0, checkpoint);
+    }
+
+    /** Returns this state with another checkpoint. */
+    public HardState with(Checkpoint newCheckpoint) {
+        return new HardState(currentTerm, votedFor, repairIndex, repairTerm, newCheckpoint);
+    }
+
     /** Returns this state with another term and vote. */
     public HardState with(long newTerm, int newVote) {
-        return new HardState(newTerm, newVote, repairIndex, repairTerm);
+        return new HardState(newTerm, newVote, repairIndex, repairTerm, checkpoint);
     }
 
     /**
@@ -50,7 +82,7 @@ public record HardState(long currentTerm, int votedFor, long repairIndex, long r
      */
     public HardState repairing(long lastIndex, long lastTerm) {
         return isAtMostAsUpToDateAs(lastIndex, lastTerm)
-                ? new HardState(currentTerm, votedFor, lastIndex, lastTerm)
+                ? new HardState(currentTerm, votedFor, lastIndex, lastTerm, checkpoint)
                 : this;
     }
 

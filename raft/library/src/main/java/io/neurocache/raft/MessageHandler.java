@@ -23,6 +23,8 @@ final class MessageHandler {
      */
     static final long MAX_SNAPSHOT_INDEX = Long.MAX_VALUE / 2;
 
+    private static final String CONTRADICTION = "it contradicts committed entries";
+
     private final ServerState serverState;
     private final SnapshotReceiver receiver;
     private final RoleTransitions roleTransitions;
@@ -40,6 +42,7 @@ final class MessageHandler {
     void receive(Message message) {
         if (message.to() != id()
                 || message.from() == id()
+                || serverState.hardState().isRolledBack()
                 || serverState.hasLostDisk(message.from())
                 || isIgnored(message)) {
             return;
@@ -52,6 +55,10 @@ final class MessageHandler {
             return;
         }
         String error = errorIn(message);
+        if (CONTRADICTION.equals(error) && serverState.isKnownVoter(message.from())) {
+            serverState.add(new Effect.Diverged(message.from()));
+            return;
+        }
         if (error != null) {
             serverState.ignore(message, error);
             return;
@@ -137,11 +144,17 @@ final class MessageHandler {
                     "another server leads in this term";
             case Message.AppendEntries request
                     when !receiver.isRestoring() && log.contradictsCommitted(request) ->
-                    "it contradicts committed entries";
+                    CONTRADICTION;
             case Message.InstallSnapshot request
                     when request.snapshot().lastIncludedTerm() > request.term()
                             || request.snapshot().lastIncludedIndex() > MAX_SNAPSHOT_INDEX ->
                     "no log has the last entry of its snapshot";
+            case Message.InstallSnapshot request
+                    when !receiver.isRestoring()
+                            && log.contradictsCommitted(
+                                    request.snapshot().lastIncludedIndex(),
+                                    request.snapshot().lastIncludedTerm()) ->
+                    CONTRADICTION;
             case Message.PreVote _,
                     Message.PreVoteReply _,
                     Message.RequestVote _,

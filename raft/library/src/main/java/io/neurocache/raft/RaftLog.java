@@ -252,19 +252,24 @@ final class RaftLog {
      * has those.
      */
     boolean contradictsCommitted(Message.AppendEntries request) {
-        long prev = request.prevLogIndex();
-        if (prev == commitIndex && term(prev) != request.prevLogTerm()) {
+        if (contradictsCommitted(request.prevLogIndex(), request.prevLogTerm())) {
             return true;
         }
         for (Entry entry : request.entries()) {
             if (entry.index() > commitIndex) {
                 return false;
             }
-            if (!hasEntry(entry)) {
+            if (contradictsCommitted(entry.index(), entry.term())) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns whether a log with an entry of this index and term differs in a committed entry. */
+    boolean contradictsCommitted(long index, long term) {
+        return index <= commitIndex
+                && (index < compactedIndex ? term > term(compactedIndex) : term != term(index));
     }
 
     /**

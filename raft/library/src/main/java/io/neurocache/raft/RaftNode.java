@@ -49,6 +49,7 @@ public final class RaftNode {
     private final SnapshotReceiver receiver;
     private final RoleTransitions roleTransitions;
     private final MessageHandler messages;
+    private final RollbackRecovery rollbacks;
     private int reportedLeader = HardState.NONE;
     private long reportedTerm;
 
@@ -75,6 +76,7 @@ public final class RaftNode {
         this.receiver = new SnapshotReceiver(serverState);
         this.roleTransitions = new RoleTransitions(serverState, receiver);
         this.messages = new MessageHandler(serverState, receiver, roleTransitions);
+        this.rollbacks = new RollbackRecovery(serverState, receiver, roleTransitions);
     }
 
     /** Processes an event and returns the effects to perform, in order. */
@@ -88,6 +90,8 @@ public final class RaftNode {
                     leader.replaced(connected.server());
                 }
             }
+            case Event.Reported(int server, LogReport report) -> rollbacks.reported(server, report);
+            case Event.CheckpointDue() -> rollbacks.checkpoint();
             case Event.Received(Message message) -> messages.receive(message);
             case Event.Proposed proposal -> {
                 Check.argument(
@@ -160,6 +164,7 @@ public final class RaftNode {
                 roleTransitions.stepDown(StepDownCause.REMOVED);
             }
         }
+        rollbacks.advance();
         reportLeader();
         if (!receiver.isRestoring()) {
             // Until then, storage may have dropped the entries that this reads.
@@ -246,6 +251,18 @@ public final class RaftNode {
                 : new Event.Connected(id(), directoryId, 0, 0);
     }
 
+    /** Returns the report for another server, which gets it as {@link Event.Reported}. */
+    public LogReport reportTo(int server) {
+        return rollbacks.reportTo(server);
+    }
+
+    /**
+     * Returns whether this server has an older copy of its data, and waits for the other voters.
+     */
+    public boolean isRolledBack() {
+        return serverState.hardState().isRolledBack();
+    }
+
     /** Returns the id of this server. */
     public int id() {
         return serverState.id;
@@ -325,8 +342,8 @@ public final class RaftNode {
     }
 
     /**
-     * Returns whether a damaged disk has lost entries that a leader has yet to replace. Until then,
-     * this server does not campaign.
+     * Returns whether the disk has lost entries that a leader has yet to replace. Until then, this
+     * server does not campaign.
      */
     public boolean isRepairing() {
         return serverState.isRepairing();

@@ -35,6 +35,7 @@ final class ServerState {
     private List<Effect> effects = new ArrayList<>();
     private HardState hardState;
     private boolean hardStateChanged;
+    private boolean checkpointChanged;
     private long hardStateTicket;
     private long lastTicket;
     private long persistedTicket;
@@ -151,6 +152,19 @@ final class ServerState {
         return last != null && hasLostDisk(last);
     }
 
+    /**
+     * Returns the ID of the data directory with which a server connected last; -1 if it never has.
+     */
+    long directoryOf(int server) {
+        Event.Connected last = directories.get(server);
+        return last == null ? -1 : last.directoryId();
+    }
+
+    /** Returns whether a server has connected with the directory that the configuration names. */
+    boolean isKnownVoter(int server) {
+        return configuration.directoryIds().getOrDefault(server, 0L) == directoryOf(server);
+    }
+
     /** Returns the configuration with which this server founds a cluster. */
     Configuration firstConfiguration() {
         Event.Connected self = directories.get(id);
@@ -208,7 +222,17 @@ final class ServerState {
         change(hardState.with(term, vote));
     }
 
-    private void change(HardState next) {
+    HardState hardState() {
+        return hardState;
+    }
+
+    /** Changes the checkpoint. Unlike other changes, this delays no message. */
+    void keep(Checkpoint checkpoint) {
+        checkpointChanged |= !checkpoint.equals(hardState.checkpoint());
+        hardState = hardState.with(checkpoint);
+    }
+
+    void change(HardState next) {
         if (!next.equals(hardState)) {
             hardState = next;
             hardStateChanged = true;
@@ -244,15 +268,16 @@ final class ServerState {
         if (isRepairing()
                 && hardState.isAtMostAsUpToDateAs(
                         log.persistedIndex(), log.term(log.persistedIndex()))) {
-            change(new HardState(currentTerm(), votedFor()));
+            change(hardState.repaired());
         }
     }
 
     /** Requests a write of everything that changed in this step. */
     void persist() {
-        if (!hardStateChanged && !log.hasUnwritten()) {
+        if (!hardStateChanged && !checkpointChanged && !log.hasUnwritten()) {
             return;
         }
+        checkpointChanged = false;
         long ticket = ++lastTicket;
         if (hardStateChanged) {
             hardStateChanged = false;

@@ -11,5 +11,7 @@ public enum StepDownCause {
     /** Its log writes are stalled. */
     STORAGE_STALLED,
     /** The disk of its state machine is full. */
-    APPLYING_STALLED
+    APPLYING_STALLED,
+    /** Its data is an older copy, as after a running virtual machine was restored. */
+    ROLLED_BACK
 }

@@ -112,6 +112,7 @@ final class Driver {
                     Effect.SteppedDown _,
                     Effect.LeaderChanged _,
                     Effect.Ignored _,
+                    Effect.Diverged _,
                     Effect.ConfigurationChanged _ ->
                     List.of();
         };
@@ -225,6 +226,13 @@ final class Driver {
     /** Acknowledges the entries up to an index on behalf of a follower. */
     List<Effect> acknowledge(int from, long matchIndex) {
         return receive(new Message.AppendEntriesReply(from, id, node.currentTerm(), matchIndex, 0));
+    }
+
+    /** Returns a server that starts from a copy of this one's disk as it is now. */
+    Driver copy() {
+        MemoryLog copied = new MemoryLog();
+        copied.write(log.read(1, log.lastIndex(), Long.MAX_VALUE));
+        return new Driver(id, config, hardState, copied, bootstrap);
     }
 
     HardState hardState() {

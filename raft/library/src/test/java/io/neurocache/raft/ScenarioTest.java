@@ -114,6 +114,7 @@ class ScenarioTest {
                     Effect.Restore _,
                     Effect.Compact _,
                     Effect.EntryDamaged _,
+                    Effect.Diverged _,
                     Effect.Ignored _ ->
                     effect.toString();
         };

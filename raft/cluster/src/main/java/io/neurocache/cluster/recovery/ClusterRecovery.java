@@ -8,6 +8,7 @@ import io.neurocache.cluster.state.TreeTable;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
+import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
 import io.neurocache.raft.store.RaftStorage;
@@ -129,7 +130,11 @@ public final class ClusterRecovery {
     private void loadServer(Path directory) throws IOException {
         StorageConfig config = StorageConfig.of(RaftStorage.nodeId(directory));
         try (RaftStorage storage = RaftStorage.open(directory, config, IGNORED, System::nanoTime)) {
-            if (storage.hardState().isRepairing()) {
+            // A copy of an intact directory is as good as any backup.
+            HardState state = storage.hardState();
+            if (state.isRolledBack()
+                    ? state.repairIndex() > Math.max(1, storage.log().lastIndex())
+                    : state.isRepairing()) {
                 throw new IOException(
                         directory
                                 + " lacks entries that a damaged disk has lost; restore another"

@@ -94,6 +94,58 @@ class LostDiskIT {
         }
     }
 
+    @Test
+    void aCopyOfADirectoryWaitsForTheOtherVoters() throws IOException {
+        try (Servers servers = Servers.started(directory, 3)) {
+            servers.settle();
+            int absent = servers.follower();
+            servers.stop(absent);
+            int restored = servers.follower();
+            int last = 6 - absent - restored;
+            Path backup = directory.resolve("backup");
+            servers.stop(restored);
+            Configs.copy(servers.directory(restored), backup);
+            servers.start(restored);
+            servers.put("k", "acknowledged");
+            servers.stop(restored);
+            servers.stop(last);
+            wipe(servers.directory(restored));
+            Files.move(backup, servers.directory(restored));
+
+            // Neither has the write, and neither knows that the other one was further.
+            servers.start(absent);
+            servers.start(restored);
+            Servers.await(
+                    () -> servers.status(restored).uptimeSeconds() >= SECONDS_WITHOUT_LEADER,
+                    servers::states);
+            assertEquals(0, servers.status(absent).leader(), servers::states);
+            assertEquals(NodeStatus.REPAIRING, servers.status(restored).role(), servers::states);
+
+            servers.start(last);
+            servers.settle();
+            assertHasWrite(servers, restored, Consistency.STALE);
+        }
+    }
+
+    @Test
+    void aClusterWhoseDirectoriesWereAllCopiedStarts() throws IOException {
+        try (Servers servers = Servers.started(directory, 3)) {
+            servers.put("k", "acknowledged");
+            for (int id = 1; id <= 3; id++) {
+                servers.stop(id);
+                Path copy = directory.resolve("copy");
+                Configs.copy(servers.directory(id), copy);
+                wipe(servers.directory(id));
+                Files.move(copy, servers.directory(id));
+            }
+            for (int id = 1; id <= 3; id++) {
+                servers.start(id);
+            }
+            servers.settle();
+            assertHasWrite(servers, servers.leader(), Consistency.LINEARIZABLE);
+        }
+    }
+
     private static void awaitRejected(Servers servers, Set<Integer> expected, int... reporters) {
         for (int id : reporters) {
             Servers.await(

@@ -64,6 +64,14 @@ enum ServerBug {
                     "if (node.hasLostDisk(connected(hello))) {",
                     "if (from < 0) {"),
             edit("raft/MessageHandler.java", "|| serverState.hasLostDisk(message.from())", "")),
+    OLDER_IMAGE_NOT_NOTICED(
+            1, edit("raft/RollbackRecovery.java", "expect(report.receiverIndex());", "")),
+    COPIED_FILES_NOT_NOTICED(
+            1,
+            edit(
+                    "raft/store/HardStateFiles.java",
+                    "isCopy ? state.rolledBack() : state,",
+                    "state,")),
     FIRST_ELECTION_BY_MAJORITY(
             85,
             edit(

@@ -38,6 +38,9 @@ public final class ServerLife implements AutoCloseable {
     private static final int NETWORK_STREAM = 5;
     private static final int MESSAGE_STREAM = 13;
 
+    /** The time for a backup to get old, and for what follows its restore. */
+    private static final int RESTORE_SECONDS = 4;
+
     /**
      * The result of a run.
      *
@@ -124,7 +127,7 @@ public final class ServerLife implements AutoCloseable {
         visitors.start(set);
         edges.startClients();
         Troubles troubles = new Troubles(this, SimRandom.of(plan.seed(), TROUBLE_STREAM));
-        runFor(plan.troubledSeconds());
+        runFor(plan.troubledSeconds() + (plan.restoresBackup() ? RESTORE_SECONDS : 0));
         visitors.stop();
         edges.stopClients();
         troubles.stop();

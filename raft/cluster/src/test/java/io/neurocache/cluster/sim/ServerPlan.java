@@ -66,6 +66,8 @@ record ServerPlan(
     private static final int SIZE_STREAM = 10;
     private static final int MESSAGE_STREAM = 11;
     private static final int FIGURE_EIGHT_STREAM = 12;
+    private static final int BACKUP_STREAM = 14;
+
     private static final int SMALL_SEGMENT_BYTES = 32 << 10;
 
     /** With smaller chunks, a transfer takes too many round trips. */
@@ -157,6 +159,14 @@ record ServerPlan(
         return operatorMillis == 0
                 && !needsItsVoters()
                 && SimRandom.of(seed, FULL_DISK_STREAM).chance(150);
+    }
+
+    /** Returns whether one voter is restored from an older copy of its disk. */
+    boolean restoresBackup() {
+        return operatorMillis == 0
+                && !needsItsVoters()
+                && !hasFigureEight()
+                && SimRandom.of(seed, BACKUP_STREAM).chance(600);
     }
 
     /** Returns whether some values and purges are as large as allowed. Such runs are slow. */

@@ -33,6 +33,7 @@ final class SimDisk {
 
     private long changesLeft = Long.MAX_VALUE;
     private boolean isFull;
+    private long fileId;
 
     /**
      * Creates an empty disk.
@@ -74,6 +75,24 @@ final class SimDisk {
     void replace() {
         files.clear();
         unsyncedNames.clear();
+    }
+
+    /** Returns a copy of all files. */
+    Map<String, SimFile> backUp() {
+        Map<String, SimFile> copies = new TreeMap<>();
+        files.forEach((name, file) -> copies.put(name, file.copy()));
+        return copies;
+    }
+
+    /** Replaces all files by a backup, as an image of the whole disk does. */
+    void restore(Map<String, SimFile> backup) {
+        replace();
+        files.putAll(backup);
+    }
+
+    /** Gives all files other IDs, as if they had been copied one by one. */
+    void renumber() {
+        fileId++;
     }
 
     /** The disk as a process sees it. */
@@ -186,6 +205,11 @@ final class SimDisk {
         @Override
         public long usableBytes(Path directory) {
             return isFull && isAlive() ? 0 : Long.MAX_VALUE;
+        }
+
+        @Override
+        public long fileId(Path file) {
+            return fileId;
         }
 
         @Override

@@ -46,6 +46,19 @@ final class SimFile {
         return size;
     }
 
+    /** Returns a synced file with the same bytes. */
+    SimFile copy() {
+        SimFile copy = new SimFile();
+        copy.pages = new byte[pages.length] @Nullable [];
+        for (int i = 0; i < pages.length; i++) {
+            byte[] page = pages[i];
+            copy.pages[i] = page == null ? null : page.clone();
+        }
+        copy.size = size;
+        copy.sync();
+        return copy;
+    }
+
     /** Returns the recorded writes that no later one has overwritten, the oldest first. */
     List<Write> writes() {
         return writes;

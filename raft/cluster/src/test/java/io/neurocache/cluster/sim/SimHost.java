@@ -8,7 +8,9 @@ import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.sim.SimRandom;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ public final class SimHost implements ClusterListener {
     private final int skewPermille;
     private final Edges edges;
     private final DiskDamage damage;
+    private final long[] remembered;
     private long clockReadings;
     private long pausedUntil;
     private int diskMicros;
@@ -54,6 +57,7 @@ public final class SimHost implements ClusterListener {
         this.clockStart = random.nextInt(1 << 30) * World.MICRO;
         this.skewPermille = random.between(-plan.skewPermille(), plan.skewPermille());
         this.edges = life.edges();
+        this.remembered = new long[life.maxId() + 1];
         calm();
     }
 
@@ -180,6 +184,7 @@ public final class SimHost implements ClusterListener {
         }
         server = created;
         isDamagedInUse = false;
+        Arrays.setAll(remembered, other -> created.node().reportTo(other).receiverIndex());
         rules.started(id, created.node());
         started.turned();
         world.trace("n" + id + " starts");
@@ -244,6 +249,19 @@ public final class SimHost implements ClusterListener {
         rules.replaced(id);
         hasLostDisk = true;
         world.trace("n" + id + " has a new disk");
+    }
+
+    /** Returns how far another server was, according to this one's disk at its last start. */
+    long rememberedOf(int other) {
+        return remembered[other];
+    }
+
+    /** Replaces the disk by an older copy of it. */
+    void restoreDisk(Map<String, SimFile> backup) {
+        losePower();
+        disk.restore(backup);
+        rules.replaced(id);
+        world.trace("n" + id + " is restored from a backup");
     }
 
     /** Cuts the network while the server receives the log of the next two leaders. */

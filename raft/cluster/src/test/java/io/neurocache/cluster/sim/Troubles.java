@@ -3,6 +3,7 @@ package io.neurocache.cluster.sim;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class Troubles {
         next();
         if (life.plan().losesDisk()) {
             world.after(random.between(0, 2_000) * World.MILLI, this::loseDisk);
+        }
+        if (life.plan().restoresBackup()) {
+            later(500, this::backUp);
         }
         damaged =
                 life.plan().damagesDisk()
@@ -173,6 +177,63 @@ final class Troubles {
         SimHost lost = isFirst ? followers.getFirst() : followers.getLast();
         SimHost late = isFirst ? followers.getLast() : followers.getFirst();
         harmWhileAnotherIsLate(lost, late, lost::loseDisk);
+    }
+
+    /** Copies the disk of a follower, which is restored later. */
+    private void backUp() {
+        List<SimHost> followers = followers();
+        if (followers.isEmpty() || !isFounded()) {
+            later(200, this::backUp);
+            return;
+        }
+        SimHost host = followers.getLast();
+        Map<String, SimFile> backup = host.disk().backUp();
+        long lastIndex = life.member(host.id()).lastIndex();
+        boolean isImage = random.nextBoolean();
+        // The others hear once a second how far it is.
+        world.after(1_200 * World.MILLI, () -> restore(host, backup, isImage ? lastIndex : -1));
+    }
+
+    /**
+     * Restores a backup when it matters most. Nothing can reveal an image of a disk unless the
+     * others have seen it get further, so that waits until they remember it after a restart.
+     *
+     * @param imageIndex the last entry in an image; -1 if the files are copied
+     */
+    private void restore(SimHost host, Map<String, SimFile> backup, long imageIndex) {
+        if (isOver) {
+            return;
+        }
+        List<SimHost> followers = followers();
+        boolean isHidden = imageIndex >= 0 && !isRemembered(host, imageIndex);
+        if (isHidden || !followers.remove(host) || followers.isEmpty()) {
+            if (life.leader() == host.id() && host.stop()) {
+                later(1_500, host::start);
+            }
+            later(700, () -> restore(host, backup, imageIndex));
+            return;
+        }
+        harmWhileAnotherIsLate(
+                host,
+                followers.getFirst(),
+                () -> {
+                    host.restoreDisk(backup);
+                    if (imageIndex < 0) {
+                        host.disk().renumber();
+                    }
+                });
+    }
+
+    /** Restarts the other voters that did not remember more when they last started. */
+    private boolean isRemembered(SimHost host, long index) {
+        List<SimHost> unaware = new ArrayList<>(life.hosts().subList(0, life.plan().voters()));
+        unaware.removeIf(other -> other.id() == host.id() || other.rememberedOf(host.id()) > index);
+        for (SimHost other : unaware) {
+            if (other.stop()) {
+                other.start();
+            }
+        }
+        return unaware.isEmpty();
     }
 
     /** Returns the voters that are up and not the leader; none if there is no leader. */

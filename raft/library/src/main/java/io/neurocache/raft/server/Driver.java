@@ -2,6 +2,7 @@ package io.neurocache.raft.server;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.RaftNode;
@@ -225,6 +226,7 @@ public final class Driver {
     /** Reports the data directory of a server that this one has accepted. */
     void connected(PeerFrame.Hello hello) {
         replica.connected(Peers.connected(hello));
+        replica.completed(new Event.Reported(hello.from(), hello.report()));
     }
 
     void statusChanged(StorageStatus changed) {
@@ -265,8 +267,12 @@ public final class Driver {
         listener.membersChanged();
     }
 
-    /** Returns the position from which the next start may resume; call it before {@link #close}. */
+    /**
+     * Persists a last checkpoint, and returns the position from which the next start may resume.
+     * Call it before {@link #close}.
+     */
     SnapshotMeta resumableState() {
+        runGuarded(() -> replica.completed(new Event.CheckpointDue()));
         return isStopped ? SnapshotMeta.NONE : snapshots.resumableState();
     }
 

@@ -153,7 +153,8 @@ final class Peers {
                 directoryId,
                 node.configuration().clusterId(),
                 self.configurationTerm(),
-                self.configurationIndex());
+                self.configurationIndex(),
+                node.reportTo(to));
     }
 
     /**

@@ -35,6 +35,9 @@ final class Replica {
     private static final ErrorReply STATE_DISK_FULL =
             RejectionReplies.overloaded("the disk of the state machine is full");
 
+    /** A checkpoint costs two syncs if anything was committed since the last one. */
+    private static final long CHECKPOINT_NANOS = 1_000_000_000L;
+
     private final Driver driver;
     private final LongSupplier nanoClock;
     private final RaftStorage storage;
@@ -51,6 +54,8 @@ final class Replica {
     private final RoundTrips roundTrips;
     private final RejectionReplies rejectionReplies;
     private final LeadershipNotifier leadershipNotifier;
+    private long checkpointNanos;
+    private boolean wasRolledBack;
     private boolean isApplyingStalled;
     private boolean isStepping;
 
@@ -75,6 +80,7 @@ final class Replica {
                 new MemberChanges(
                         node, peers::addresses, peers::rejectionOf, proposals::nextId, this::step);
         this.ticks = new TickClock(config, nanoClock.getAsLong());
+        this.checkpointNanos = nanoClock.getAsLong();
         this.electionTimeout = new ElectionTimeout(config);
         this.storageHealth = new StorageHealth(electionTimeout, storage);
         this.applier =
@@ -162,6 +168,7 @@ final class Replica {
             step(new Event.StorageStalled());
         }
         checkApplying(now);
+        checkpointIfDue(now);
         changes.promoteIfDue(now);
         snapshots.takeIfDue(now, storageHealth.isDiskFull());
         if (storageHealth.shouldPassLeadership(node.role() instanceof Leader, now)) {
@@ -174,6 +181,20 @@ final class Replica {
     /** Returns the time until the next tick is due. */
     long tickNanos() {
         return ticks.nextNanos(node);
+    }
+
+    private void checkpointIfDue(long now) {
+        if (now - checkpointNanos >= CHECKPOINT_NANOS) {
+            checkpointNanos = now;
+            step(new Event.CheckpointDue());
+        }
+        if (node.isRolledBack() && !wasRolledBack) {
+            log.warn(
+                    "n{} runs with a copy of its Raft data, which may lack acknowledged writes. It"
+                            + " takes no part until the other voters have told it how far they are",
+                    node.id());
+        }
+        wasRolledBack = node.isRolledBack();
     }
 
     /** Retries the backlog, unless a received snapshot is about to replace the state machine. */
@@ -315,6 +336,14 @@ final class Replica {
             }
             case Effect.Ignored(Message message, String reason) ->
                     driver.connections().ignored(message, reason);
+            case Effect.Diverged(int leader) ->
+                    driver.fail(
+                            "the leader n"
+                                    + leader
+                                    + " lacks writes or purges that were acknowledged, probably"
+                                    + " because a node was restored from an older copy. This node"
+                                    + " still has them: keep its data directory, and see \"Restore"
+                                    + " a node\" in the cluster guide");
             case Effect.ConfigurationChanged changed -> {
                 leadershipNotifier.publish(changed);
                 peers.setConfiguration(changed.configuration());

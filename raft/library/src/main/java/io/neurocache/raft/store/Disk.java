@@ -23,6 +23,14 @@ public interface Disk {
         return RealDisk.INSTANCE;
     }
 
+    /**
+     * Returns a number that stays with a file when it is written or renamed, but not when it is
+     * copied; 0 if the file system has none.
+     */
+    default long fileId(Path file) throws IOException {
+        return 0;
+    }
+
     /** How to open a file. */
     enum Access {
         /** Read an existing file. */

@@ -1,11 +1,14 @@
 package io.neurocache.raft.store;
 
+import io.neurocache.raft.Checkpoint;
 import io.neurocache.raft.HardState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -22,41 +25,34 @@ import org.jspecify.annotations.Nullable;
  * so that losing the end of the log is noticed. They are overwritten in place and keep their size,
  * so they can be written even if the disk is full.
  *
- * <pre>
- *  0 magic
- *  8 format version
- * 12 node id
- * 16 log id
- * 24 sequence number
- * 32 currentTerm
- * 40 votedFor
- * 44 generation of the newest segment
- * 48 CRC-32C of bytes 0 to 48
- * </pre>
- *
- * <p>Format 2 is written only while a damaged log is being repaired. Earlier versions, which would
- * vote as if nothing was lost, reject it.
+ * <p>Each file has its own {@linkplain Disk#fileId ID}. If it has changed, the file is a copy of
+ * unknown age, and the state counts as {@linkplain HardState#isRolledBack rolled back}.
  *
  * <pre>
- * 48 repairIndex
- * 56 repairTerm
- * 64 CRC-32C of bytes 0 to 64
- * </pre>
- *
- * <p>Both formats continue with the end of the log. Versions that do not know it leave zeros.
- *
- * <pre>
- * 128 sealedIndex
- * 136 sealedTerm
- * 144 CRC-32C of bytes 0 to 144
+ *    0 magic
+ *    8 format version
+ *   12 node id
+ *   16 log id
+ *   24 sequence number
+ *   32 currentTerm
+ *   40 votedFor
+ *   44 generation of the newest segment
+ *   48 repairIndex
+ *   56 repairTerm
+ *   64 sealedIndex
+ *   72 sealedTerm
+ *   80 ID of this file
+ *   88 commitIndex of the checkpoint
+ *   96 number of its voters
+ *  100 CRC-32C of all other bytes
+ *  104 id, directory and index of each voter, 20 bytes
  * </pre>
  *
  * <p>Confined to the thread that opens storage, then to the writer.
  */
 final class HardStateFiles implements Closeable {
     static final int COUNT = 2;
-    static final int FORMAT_VERSION = 1;
-    static final int REPAIRING_VERSION = 2;
+    static final int FORMAT_VERSION = 3;
 
     /** "NEUROSTA" read as a little-endian long. */
     static final long MAGIC = 0x4154534f5255454eL;
@@ -64,10 +60,9 @@ final class HardStateFiles implements Closeable {
     private static final int FILE_BYTES = 4096;
     private static final int NODE_ID_OFFSET = 12;
     private static final int LOG_ID_OFFSET = 16;
-    private static final int CRC_OFFSET = 48;
-    private static final int REPAIRING_CRC_OFFSET = 64;
-    private static final int SEALED_OFFSET = 128;
-    private static final int SEALED_CRC_OFFSET = 144;
+    private static final int FILE_ID_OFFSET = 80;
+    private static final int CRC_OFFSET = 100;
+    private static final int VOTERS_OFFSET = 104;
 
     /**
      * The combined content of both files.
@@ -97,10 +92,12 @@ final class HardStateFiles implements Closeable {
 
     private final int nodeId;
     private final Disk.DiskFile[] files;
+    private final long[] fileIds;
     private final ByteBuffer bytes = newBuffer();
     private Content content;
 
-    private HardStateFiles(int nodeId, Disk.DiskFile[] files, Content content) {
+    private HardStateFiles(int nodeId, Disk.DiskFile[] files, long[] fileIds, Content content) {
+        this.fileIds = fileIds;
         this.nodeId = nodeId;
         this.files = files;
         this.content = content;
@@ -120,17 +117,17 @@ final class HardStateFiles implements Closeable {
             throws IOException {
         Content content = new Content(logId, 1, HardState.INITIAL, 0, 0, 0);
         for (int i = 0; i < COUNT; i++) {
-            make(disk, directory, i, encoded(newBuffer(), nodeId, content));
+            make(disk, directory, i, nodeId, content);
         }
         return opened(disk, directory, nodeId, content);
     }
 
     /** Creates a file atomically, under a temporary name. */
-    private static void make(Disk disk, Path directory, int number, ByteBuffer content)
+    private static void make(Disk disk, Path directory, int number, int nodeId, Content content)
             throws IOException {
         Path temporary = directory.resolve("state-" + number + ".tmp");
         try (Disk.DiskFile file = disk.open(temporary, Disk.Access.WRITE_SYNCED)) {
-            file.write(content, 0);
+            file.write(encoded(newBuffer(), nodeId, disk.fileId(temporary), content), 0);
         }
         disk.rename(temporary, path(directory, number));
         disk.syncDirectory(directory);
@@ -151,7 +148,7 @@ final class HardStateFiles implements Closeable {
         boolean agree = first != null && first.equals(second);
         if (!agree) {
             for (int i = 0; i < COUNT; i++) {
-                make(disk, directory, i, encoded(newBuffer(), nodeId, newest));
+                make(disk, directory, i, nodeId, newest);
             }
         }
         return opened(disk, directory, nodeId, newest);
@@ -166,10 +163,12 @@ final class HardStateFiles implements Closeable {
 
     private static HardStateFiles opened(Disk disk, Path directory, int nodeId, Content content)
             throws IOException {
+        long[] fileIds = {disk.fileId(path(directory, 0)), disk.fileId(path(directory, 1))};
         Disk.DiskFile first = disk.open(path(directory, 0), Disk.Access.WRITE_SYNCED);
         try {
             Disk.DiskFile second = disk.open(path(directory, 1), Disk.Access.WRITE_SYNCED);
-            return new HardStateFiles(nodeId, new Disk.DiskFile[] {first, second}, content);
+            return new HardStateFiles(
+                    nodeId, new Disk.DiskFile[] {first, second}, fileIds, content);
         } catch (IOException e) {
             first.close();
             throw e;
@@ -207,18 +206,30 @@ final class HardStateFiles implements Closeable {
                     StorageException.Kind.FOREIGN_FILE,
                     path + " belongs to node " + owner + ", this is node " + nodeId);
         }
-        boolean isRepairing = bytes.getInt(8) == REPAIRING_VERSION;
-        return new Content(
-                bytes.getLong(LOG_ID_OFFSET),
-                bytes.getLong(24),
+        HardState state =
                 new HardState(
                         bytes.getLong(32),
                         bytes.getInt(40),
-                        isRepairing ? bytes.getLong(48) : 0,
-                        isRepairing ? bytes.getLong(56) : 0),
+                        bytes.getLong(48),
+                        bytes.getLong(56),
+                        checkpoint(bytes));
+        boolean isCopy = bytes.getLong(FILE_ID_OFFSET) != disk.fileId(path);
+        return new Content(
+                bytes.getLong(LOG_ID_OFFSET),
+                bytes.getLong(24),
+                isCopy ? state.rolledBack() : state,
                 bytes.getInt(44),
-                bytes.getLong(SEALED_OFFSET),
-                bytes.getLong(SEALED_OFFSET + Long.BYTES));
+                bytes.getLong(64),
+                bytes.getLong(72));
+    }
+
+    private static Checkpoint checkpoint(ByteBuffer bytes) {
+        List<Checkpoint.Voter> voters = new ArrayList<>();
+        bytes.position(VOTERS_OFFSET);
+        for (int left = bytes.getInt(96); left > 0; left--) {
+            voters.add(new Checkpoint.Voter(bytes.getInt(), bytes.getLong(), bytes.getLong()));
+        }
+        return new Checkpoint(bytes.getLong(88), voters);
     }
 
     private static @Nullable ByteBuffer readValid(Disk disk, Path path) throws IOException {
@@ -229,27 +240,12 @@ final class HardStateFiles implements Closeable {
         try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
             file.read(bytes, 0);
         }
-        int version = bytes.getInt(8);
         return bytes.hasRemaining()
                         || bytes.getLong(0) != MAGIC
-                        || (version != FORMAT_VERSION && version != REPAIRING_VERSION)
-                        || bytes.getInt(crcOffset(version)) != crc(bytes, crcOffset(version))
-                        || !hasValidEnd(bytes)
+                        || bytes.getInt(8) != FORMAT_VERSION
+                        || bytes.getInt(CRC_OFFSET) != crc(bytes)
                 ? null
                 : bytes;
-    }
-
-    private static boolean hasValidEnd(ByteBuffer bytes) {
-        int crc = bytes.getInt(SEALED_CRC_OFFSET);
-        boolean isAbsent =
-                crc == 0
-                        && bytes.getLong(SEALED_OFFSET) == 0
-                        && bytes.getLong(SEALED_OFFSET + Long.BYTES) == 0;
-        return isAbsent || crc == crc(bytes, SEALED_CRC_OFFSET);
-    }
-
-    private static int crcOffset(int version) {
-        return version == REPAIRING_VERSION ? REPAIRING_CRC_OFFSET : CRC_OFFSET;
     }
 
     private static StorageException unreadable(Disk disk, Path path) throws IOException {
@@ -259,15 +255,15 @@ final class HardStateFiles implements Closeable {
                 file.read(bytes, 0);
             }
         }
-        if (bytes.getLong(0) == MAGIC && bytes.getInt(8) > REPAIRING_VERSION) {
+        if (bytes.getLong(0) == MAGIC && bytes.getInt(8) != FORMAT_VERSION) {
             return new StorageException(
                     StorageException.Kind.OTHER_VERSION,
                     path
                             + " has state format "
                             + bytes.getInt(8)
-                            + ", but only formats up to "
-                            + REPAIRING_VERSION
-                            + " are supported");
+                            + ", but only format "
+                            + FORMAT_VERSION
+                            + " is supported");
         }
         return StorageException.corrupt(
                 path, 0, "both copies are unreadable, so the node's last vote is unknown");
@@ -301,8 +297,8 @@ final class HardStateFiles implements Closeable {
     }
 
     private void write(Content next) throws IOException {
-        for (Disk.DiskFile file : files) {
-            file.write(encoded(bytes, nodeId, next), 0);
+        for (int i = 0; i < COUNT; i++) {
+            files[i].write(encoded(bytes, nodeId, fileIds[i], next), 0);
         }
         content = next;
     }
@@ -311,32 +307,36 @@ final class HardStateFiles implements Closeable {
         return ByteBuffer.allocateDirect(FILE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private static ByteBuffer encoded(ByteBuffer bytes, int nodeId, Content content) {
+    private static ByteBuffer encoded(ByteBuffer bytes, int nodeId, long fileId, Content content) {
         HardState hardState = content.hardState();
-        int version = hardState.isRepairing() ? REPAIRING_VERSION : FORMAT_VERSION;
         bytes.clear();
         bytes.putLong(0, MAGIC);
-        bytes.putInt(8, version);
+        bytes.putInt(8, FORMAT_VERSION);
         bytes.putInt(NODE_ID_OFFSET, nodeId);
         bytes.putLong(16, content.logId());
         bytes.putLong(24, content.sequence());
         bytes.putLong(32, hardState.currentTerm());
         bytes.putInt(40, hardState.votedFor());
         bytes.putInt(44, content.generation());
-        if (hardState.isRepairing()) {
-            bytes.putLong(48, hardState.repairIndex());
-            bytes.putLong(56, hardState.repairTerm());
+        bytes.putLong(48, hardState.repairIndex());
+        bytes.putLong(56, hardState.repairTerm());
+        bytes.putLong(64, content.sealedIndex());
+        bytes.putLong(72, content.sealedTerm());
+        bytes.putLong(FILE_ID_OFFSET, fileId);
+        bytes.putLong(88, hardState.checkpoint().commitIndex());
+        bytes.putInt(96, hardState.checkpoint().voters().size());
+        bytes.position(VOTERS_OFFSET);
+        for (Checkpoint.Voter voter : hardState.checkpoint().voters()) {
+            bytes.putInt(voter.id()).putLong(voter.directoryId()).putLong(voter.index());
         }
-        bytes.putInt(crcOffset(version), crc(bytes, crcOffset(version)));
-        bytes.putLong(SEALED_OFFSET, content.sealedIndex());
-        bytes.putLong(SEALED_OFFSET + Long.BYTES, content.sealedTerm());
-        bytes.putInt(SEALED_CRC_OFFSET, crc(bytes, SEALED_CRC_OFFSET));
-        return bytes;
+        bytes.putInt(CRC_OFFSET, crc(bytes));
+        return bytes.clear();
     }
 
-    private static int crc(ByteBuffer bytes, int end) {
+    private static int crc(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, end));
+        crc.update(bytes.slice(0, CRC_OFFSET));
+        crc.update(bytes.slice(VOTERS_OFFSET, FILE_BYTES - VOTERS_OFFSET));
         return (int) crc.getValue();
     }
 

@@ -72,6 +72,12 @@ final class RealDisk implements Disk {
     }
 
     @Override
+    public long fileId(Path file) throws IOException {
+        boolean hasInodes = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+        return hasInodes ? (Long) Files.getAttribute(file, "unix:ino") : 0;
+    }
+
+    @Override
     public boolean exists(Path file) {
         return Files.exists(file);
     }

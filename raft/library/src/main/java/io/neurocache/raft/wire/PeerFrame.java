@@ -1,6 +1,7 @@
 package io.neurocache.raft.wire;
 
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.LogReport;
 import io.neurocache.raft.Message;
 
 /** A frame between servers. Immutable; safe from any thread. */
@@ -27,6 +28,7 @@ public sealed interface PeerFrame {
      * @param configurationTerm the term of a configuration in the sender's log that has this
      *     directory; 0 if there is none
      * @param configurationIndex the index of that configuration, or 0
+     * @param report reveals a receiver that has an older copy of its data
      */
     record Hello(
             int protocol,
@@ -36,7 +38,8 @@ public sealed interface PeerFrame {
             long directoryId,
             long clusterId,
             long configurationTerm,
-            long configurationIndex)
+            long configurationIndex,
+            LogReport report)
             implements PeerFrame {}
 
     /** The reason why the sender closes the connection. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
+import io.neurocache.raft.LogReport;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import java.io.IOException;
@@ -31,6 +32,9 @@ public final class PeerReader {
                     "clusterId",
                     "configurationTerm",
                     "configurationIndex",
+                    "commit",
+                    "toDirectory",
+                    "toCommit",
                     "code",
                     "message",
                     "from",
@@ -167,9 +171,20 @@ public final class PeerReader {
                 positive("from"),
                 positive("to"),
                 number("directory"),
-                fields.has("clusterId") ? number("clusterId") : 0,
-                fields.has("configurationTerm") ? number("configurationTerm") : 0,
-                fields.has("configurationIndex") ? number("configurationIndex") : 0);
+                optional("clusterId"),
+                optional("configurationTerm"),
+                optional("configurationIndex"),
+                new LogReport(
+                        optional("term"),
+                        optional("lastLogIndex"),
+                        optional("lastLogTerm"),
+                        optional("commit"),
+                        optional("toDirectory"),
+                        optional("toCommit")));
+    }
+
+    private long optional(String name) throws WireException {
+        return fields.has(name) ? number(name) : 0;
     }
 
     private PeerFrame forwardedRequest() throws WireException {

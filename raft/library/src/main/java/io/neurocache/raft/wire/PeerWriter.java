@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
+import io.neurocache.raft.LogReport;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
@@ -36,6 +37,7 @@ public final class PeerWriter {
                     number(sink, "configurationTerm", hello.configurationTerm());
                     number(sink, "configurationIndex", hello.configurationIndex());
                 }
+                report(sink, hello.report());
             }
             case PeerFrame.Refused(ErrorCode code, String message) -> {
                 begin(sink, "Refused").ascii(",\"code\":\"").ascii(code.text()).write('"');
@@ -50,6 +52,21 @@ public final class PeerWriter {
             case PeerFrame.Rpc(Message message) -> message(sink, message);
         }
         sink.write('}');
+    }
+
+    private static void report(ByteSink sink, LogReport report) {
+        if (report.term() > 0) {
+            number(sink, "term", report.term());
+        }
+        if (report.lastLogIndex() > 0) {
+            number(sink, "lastLogIndex", report.lastLogIndex());
+            number(sink, "lastLogTerm", report.lastLogTerm());
+            number(sink, "commit", report.commitIndex());
+        }
+        if (report.receiverIndex() > 0) {
+            number(sink, "toDirectory", report.receiverDirectoryId());
+            number(sink, "toCommit", report.receiverIndex());
+        }
     }
 
     private static void unparsed(ByteSink sink, ByteString object) {

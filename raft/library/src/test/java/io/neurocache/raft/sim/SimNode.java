@@ -235,6 +235,7 @@ final class SimNode {
             case Effect.WriteSnapshot piece -> storage.write(piece);
             case Effect.Compact(long upTo) -> storage.compact(upTo);
             case Effect.EntryDamaged _ -> takeSnapshot();
+            case Effect.Diverged diverged -> throw new AssertionError(diverged);
             case Effect.Ignored(Message message, String reason) ->
                     throw new Violation("CorrectMessages", reason + ": " + message);
             case Effect.BecameLeader _ -> {

@@ -142,6 +142,7 @@ final class StoredServer implements AutoCloseable {
                 });
                 events.add(new Event.SnapshotRestored(snapshot));
             }
+            case Effect.Diverged diverged -> throw new AssertionError(diverged);
             case Effect.Ignored(Message message, String reason) ->
                     throw new AssertionError(reason + ": " + message);
             case Effect.Accepted _,
