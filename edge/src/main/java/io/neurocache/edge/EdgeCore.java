@@ -49,6 +49,7 @@ import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabMap;
 import io.neurocache.slab.SlabStats;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +88,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Prefetcher prefetcher;
     private final UrlExplainer explainer;
     private final ObjectApi objectApi;
+    private final KeyRuleFile keyRules;
     private volatile boolean isServing;
     private volatile @Nullable CatalogReporter catalogReporter;
 
@@ -139,6 +141,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         objects =
                 new StoredObjects(
                         store, cluster.activePurges(), counters, limits.maxVariants(), environment);
+        keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
         responses = new SyntheticResponses(clock);
         gate = new RouteGate(responses, environment);
         upstreams =
@@ -336,7 +339,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     public void activate(Routes next) {
         // First, so that no page of a new route finds its browser trusted.
         accessControl.replaceRoutes(next);
-        routes.updateAndGet(traffic.register(next)::after);
+        routes.set(keyRules.remember(traffic.register(next)));
     }
 
     /** Ignored before the edge serves. */

@@ -5,7 +5,7 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +27,6 @@ public final class Routes {
     /** The maximum number of addresses and ranges of trusted proxies. */
     public static final int MAX_TRUSTED_PROXIES = 64;
 
-    /** The maximum number of earlier configurations whose keys purges still cover. */
-    static final int MAX_FORMER = 8;
-
-    private static final List<RouteKey<?>> OF_CACHE_KEY =
-            List.of(
-                    RouteKey.IGNORE_QUERY,
-                    RouteKey.SORT_QUERY,
-                    RouteKey.SHARE_HOSTS,
-                    RouteKey.LIFT);
-
     /** No routes: only objects from PUT requests are served. */
     public static final Routes NONE = new Routes(List.of());
 
@@ -46,8 +36,8 @@ public final class Routes {
     private final RuleList general;
     private final List<Listed> all;
 
-    /** Earlier routes that gave URLs other keys, the latest first. A rollback uses those again. */
-    private final List<Routes> former;
+    /** The normalizers of earlier configurations, by {@link KeyRule#host}. */
+    private final Map<String, Set<KeyNormalizer>> former;
 
     /**
      * A rule and the hosts it is for.
@@ -103,10 +93,10 @@ public final class Routes {
                 });
         list.forEach(rule -> listed.add(listed(rule.conditions().host(), general, rule)));
         this.all = List.copyOf(listed);
-        this.former = List.of();
+        this.former = Map.of();
     }
 
-    private Routes(Routes routes, List<Routes> former) {
+    private Routes(Routes routes, Map<String, Set<KeyNormalizer>> former) {
         this.sites = routes.sites;
         this.trustedProxies = routes.trustedProxies;
         this.ofSites = routes.ofSites;
@@ -115,33 +105,26 @@ public final class Routes {
         this.former = former;
     }
 
-    /** Returns the same routes, whose purges also cover the keys of those that they replace. */
-    public Routes after(Routes replaced) {
-        Set<List<String>> known = new HashSet<>(List.of(keyRules()));
-        known.add(List.of());
-        return new Routes(
-                this,
-                replaced.withFormer()
-                        .filter(each -> known.add(each.keyRules()))
-                        .limit(MAX_FORMER)
-                        .map(each -> new Routes(each, List.<Routes>of()))
-                        .toList());
-    }
-
-    private Stream<Routes> withFormer() {
-        return Stream.concat(Stream.of(this), former.stream());
-    }
-
-    /** Describes the rules that decide the key of a URL. */
-    private List<String> keyRules() {
-        List<String> rules = new ArrayList<>();
-        for (Listed listed : all) {
-            List<RouteKey<?>> keys = OF_CACHE_KEY.stream().filter(listed.rule::has).toList();
-            if (!keys.isEmpty()) {
-                rules.add(listed.hosts + " " + listed.rule.describe(keys));
-            }
+    /** Returns the same routes, whose purges also cover the keys of earlier configurations. */
+    public Routes withFormer(List<KeyRule> rules) {
+        Map<String, Set<KeyNormalizer>> byHost = new HashMap<>();
+        for (KeyRule rule : rules) {
+            byHost.computeIfAbsent(rule.host(), _ -> new LinkedHashSet<>()).add(rule.normalizer());
         }
+        return new Routes(this, byHost);
+    }
+
+    /** Returns all ways in which these routes give a URL another key than itself. */
+    public List<KeyRule> keyRules() {
+        List<KeyRule> rules = new ArrayList<>(general.keyRules(""));
+        ofSites.hosts().forEach(host -> rules.addAll(of(host).keyRules(host)));
         return rules;
+    }
+
+    private Stream<KeyNormalizer> formerNormalizers(String authority) {
+        String host = HostMap.normalized(authority);
+        return Stream.of(host, "*" + host.substring(Math.max(0, host.indexOf('.'))), "")
+                .flatMap(each -> former.getOrDefault(each, Set.of()).stream());
     }
 
     private static Listed listed(String hosts, RuleList rules, Rule rule) {
@@ -233,9 +216,9 @@ public final class Routes {
         String target = CacheKey.target(plain);
         Set<String> keys = new LinkedHashSet<>(List.of(plain));
         UrlPath path = UrlPath.of(target);
-        withFormer()
-                .flatMap(routes ->
-                        routes.of(host).normalizers(HostMap.normalized(host), path).stream())
+        Stream.concat(
+                        of(host).normalizers(HostMap.normalized(host), path).stream(),
+                        formerNormalizers(host))
                 .map(each -> CacheKey.ofPage("https", each.host(host), each.target(target)))
                 .forEach(key -> keys.add(CacheKey.withoutScheme(key)));
         return List.copyOf(keys);
@@ -246,21 +229,17 @@ public final class Routes {
      * scheme, by these routes and by earlier ones. A purge must cover all.
      */
     public List<String> prefixesOf(String prefix) {
-        return Stream.concat(withFormer().map(routes -> routes.prefixOf(prefix)), Stream.of(prefix))
-                .map(CacheKey::withoutScheme)
+        if (!CacheKey.isPage(prefix)) {
+            return List.of(prefix);
+        }
+        String host = CacheKey.authority(prefix);
+        Site site = sites.find(host);
+        List<String> hosts = new ArrayList<>(List.of(site == null ? "" : site.sharedHost(), host));
+        formerNormalizers(host).forEach(each -> hosts.add(each.host()));
+        return hosts.stream()
+                .filter(each -> !each.isEmpty())
+                .map(each -> CacheKey.withoutScheme("//" + each + CacheKey.target(prefix)))
                 .distinct()
                 .toList();
-    }
-
-    /**
-     * Returns the prefix that covers the stored responses of a prefix of URLs. It differs if the
-     * hosts of a site share their pages.
-     */
-    private String prefixOf(String prefix) {
-        Site site = CacheKey.isPage(prefix) ? sites.find(CacheKey.authority(prefix)) : null;
-        String shared = site == null ? "" : site.sharedHost();
-        return shared.isEmpty()
-                ? prefix
-                : CacheKey.ofPage("https", shared, CacheKey.target(prefix));
     }
 }

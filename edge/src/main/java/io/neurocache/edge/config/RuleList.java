@@ -1,11 +1,13 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.config.Combination.Matched;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +25,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe from any thread. Takes no lock once a combination is known.
  */
 final class RuleList {
+    private static final List<RouteKey<?>> OF_CACHE_KEY =
+            List.of(
+                    RouteKey.IGNORE_QUERY,
+                    RouteKey.SORT_QUERY,
+                    RouteKey.SHARE_HOSTS,
+                    RouteKey.LIFT);
+
     /** The maximum number of nodes for each rule. Ordinary requests need one or two. */
     private static final int MAX_NODES_PER_RULE = 16;
 
@@ -157,12 +166,43 @@ final class RuleList {
                                 rule.conditions().allowHost(authority)
                                         && rule.pattern().matches(path.literal()))
                         .toList();
+        return combinations(
+                values(matching, RouteKey.IGNORE_QUERY),
+                values(matching, RouteKey.SORT_QUERY),
+                values(matching, RouteKey.SHARE_HOSTS));
+    }
+
+    /** Returns the normalizers that any URL may have, except the one that changes nothing. */
+    List<KeyRule> keyRules(String host) {
+        StringBuilder text = new StringBuilder();
+        for (Rule rule : rules) {
+            List<RouteKey<?>> keys = OF_CACHE_KEY.stream().filter(rule::has).toList();
+            text.append(keys.isEmpty() ? "" : rule.describe(keys));
+        }
+        String version = HexFormat.of().formatHex(Sha256.of(text.toString()), 0, Long.BYTES);
+        return combinations(
+                        allValues(RouteKey.IGNORE_QUERY),
+                        allValues(RouteKey.SORT_QUERY),
+                        allValues(RouteKey.SHARE_HOSTS))
+                .stream()
+                .filter(each -> !each.equals(KeyNormalizer.NONE))
+                .map(each -> new KeyRule(host, version, each))
+                .toList();
+    }
+
+    private <T> Set<T> allValues(RouteKey<T> key) {
+        Set<T> values = new LinkedHashSet<>();
+        rules.forEach(rule -> values.addAll(values(List.of(rule), key)));
+        return values;
+    }
+
+    private static List<KeyNormalizer> combinations(
+            Set<List<KeyNormalizer.Parameters>> ignored, Set<Boolean> sorts, Set<String> shared) {
         List<KeyNormalizer> normalizers = new ArrayList<>();
-        for (List<KeyNormalizer.Parameters> ignored : values(matching, RouteKey.IGNORE_QUERY)) {
-            for (boolean sorts : values(matching, RouteKey.SORT_QUERY)) {
-                for (String shared : values(matching, RouteKey.SHARE_HOSTS)) {
-                    normalizers.add(new KeyNormalizer(ignored, sorts, shared));
-                }
+        for (List<KeyNormalizer.Parameters> parameters : ignored) {
+            for (boolean isSorted : sorts) {
+                shared.forEach(
+                        host -> normalizers.add(new KeyNormalizer(parameters, isSorted, host)));
             }
         }
         return normalizers;

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.MediaTypes;
 import io.neurocache.edge.rules.ResponseTimes;
@@ -94,6 +95,14 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         WritePreconditions condition = new WritePreconditions(shared, exchange, key);
         if (exchange.request().fields().contains("Content-Range")) {
             shared.responses().text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
+        } else if (CacheTag.of(exchange.request().fields()).dropped() > 0) {
+            shared.responses()
+                    .text(
+                            exchange,
+                            400,
+                            "A tag may have "
+                                    + CacheTag.MAX_TAG_CHARS
+                                    + " printable ASCII characters.");
         } else if (exchange.requestBodyLength() > shared.maxBodyBytes()) {
             tooLarge(shared, exchange);
         } else if (!condition.holds()) {

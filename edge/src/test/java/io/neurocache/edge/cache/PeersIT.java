@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limits;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +51,7 @@ class PeersIT {
     private final List<EdgeRig> rigs = new ArrayList<>();
     private final List<PeerSet.Peer> peers = new ArrayList<>();
     private final AtomicReference<String> page = new AtomicReference<>("v1");
+    private final AtomicReference<String> tags = new AtomicReference<>("news");
 
     @SuppressWarnings("NullAway.Init") // by start
     private FakeOrigin origin;
@@ -96,7 +99,7 @@ class PeersIT {
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
                         "Cache-Control: max-age=600",
-                        "Cache-Tag: news",
+                        "Cache-Tag: " + tags.get(),
                         "Age: 7",
                         "Content-Length: " + body.length(),
                         "",
@@ -305,6 +308,28 @@ class PeersIT {
         assertTrue(
                 EdgeRig.status(answer).endsWith("detail=fill-" + fetcher),
                 "the source of the response");
+    }
+
+    @Test
+    void aCopyFromAPeerHasAllOf8000Tags() throws Exception {
+        tags.set(
+                IntStream.range(0, 8000)
+                        .mapToObj(i -> "cat_p_" + i)
+                        .collect(Collectors.joining(",")));
+        int fetcher = fetcher("site/a");
+        int requester = other(fetcher);
+        edge(fetcher).get("/cache/site/a");
+        page.set("v2");
+        HttpResponse<String> copy = edge(requester).get("/cache/site/a");
+        assertEquals("v1", copy.body());
+        assertTrue(copy.headers().firstValue(TagHashes.FIELD).isEmpty());
+        assertTrue(EdgeRig.status(edge(requester).get("/cache/site/a")).contains("; hit"));
+        for (int member : List.of(fetcher, requester)) {
+            edge(member)
+                    .cluster()
+                    .apply(new Purge(Purge.Target.TAGS, List.of("cat_p_7999"), false));
+        }
+        assertEquals("v2", edge(requester).get("/cache/site/a").body());
     }
 
     @Test

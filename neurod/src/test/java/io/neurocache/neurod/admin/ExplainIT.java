@@ -141,6 +141,11 @@ class ExplainIT {
                             "set-cookie: strip"),
                     Case.of("no-freshness-no-validator", "", "200", LIFETIME),
                     Case.of(
+                            "tags",
+                            "",
+                            "200\r\nCache-Tag: " + "x".repeat(257) + "\r\n" + FRESH,
+                            ""),
+                    Case.of(
                             "too-large",
                             "Content-Length",
                             "200\r\n" + FRESH,

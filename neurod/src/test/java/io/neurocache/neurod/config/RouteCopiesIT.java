@@ -137,15 +137,17 @@ class RouteCopiesIT {
     @CsvSource({
         "'share-hosts: on', API, /p",
         "'share-hosts: on', PREFIX, /p",
-        "'ignore-query: utm_*', DELETE, /p?utm_x=1",
+        "'ignore-query: [\"!a b\", utm_*]', DELETE, /p?utm_x=1",
         "'sort-query: on', POST, /p?b&a"
     })
-    void aPurgeCoversTheKeysOfEarlierConfigurations(String keys, String how, String target)
+    void aPurgeCoversTheKeysOfConfigurationsBeforeARestart(String keys, String how, String target)
             throws Exception {
         try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
             assertEquals("live 1", get(rig, WWW, target));
+        }
+        try (EdgeRig rig = EdgeRig.start(folder, site(""))) {
             for (int reload = 0; reload < 20; reload++) {
-                rig.edge().replaceRoutes(site("ignore-query: other, default-ttl: " + reload + "s"));
+                rig.edge().replaceRoutes(site("ignore-query: other" + reload));
             }
             version.set(2);
             purge(rig, how, WWW, target);
