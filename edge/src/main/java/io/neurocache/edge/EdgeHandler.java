@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * behind the edge. Safe from any event loop.
  */
 final class EdgeHandler implements ExchangeHandler {
+    private static final String PURGE_STATUS = "purge/";
+
     private static final String OBJECT_METHODS = "GET, HEAD, PUT, DELETE, OPTIONS";
     private static final String[] RESERVED = {
         "cache", "purge", "metrics", "metrics.json", "health", "wire", "ui", "admin"
@@ -129,6 +131,10 @@ final class EdgeHandler implements ExchangeHandler {
             }
         } else if (routes.get().names(request.authority())) {
             handleOpenPage(exchange, path);
+        } else if (path.literal().startsWith(PURGE_STATUS)) {
+            if (isAllowed(exchange, Scope.PURGE)) {
+                objectApi.purgeStatus(exchange, path.literal().substring(PURGE_STATUS.length()));
+            }
         } else {
             operate(exchange);
         }

@@ -209,7 +209,7 @@ class FillLivesTest {
                 case 12 -> client().setStuck(false);
                 case 13 -> {
                     if (random.nextBoolean()) {
-                        cluster.loseLease(0);
+                        cluster.loseLease(Long.MAX_VALUE);
                     } else {
                         cluster.grant();
                     }

@@ -56,6 +56,7 @@ final class CacheCommands {
                           --content-type T       Media type, such as image/png.
                           --cache-control C      Such as max-age=60. Default: the object never becomes stale.
                           --tag T...             Tag to purge the object by. Repeatable.
+                          --wait                 Wait for nodes that are cut off, instead of exiting with 8.
                           --edge HOST:PORT       HTTP address of an edge. Default: the first to respond.
                         """,
                         CacheCommands::put),
@@ -141,7 +142,11 @@ final class CacheCommands {
                 InputStream body = progress.of(io.content(arguments.at(1)));
                 EdgeClient edge = EdgeClient.connect(arguments.value("--edge"), io)) {
             EdgeClient.Response response = edge.put(path, fields, body);
-            if (response.status() != 201 && response.status() != 204) {
+            if (response.status() == PendingWrite.ACCEPTED) {
+                var _ = PendingWrite.follow(response, arguments, io);
+                io.info("stored");
+                return ExitCode.OK;
+            } else if (response.status() != 201 && response.status() != 204) {
                 throw edge.failure(response);
             }
             boolean isNew = response.status() == 201;

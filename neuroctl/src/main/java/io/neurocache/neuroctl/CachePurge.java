@@ -18,9 +18,9 @@ final class CachePurge {
     static final Command COMMAND =
             new Command(
                     """
-                    Purge cached objects on all edges, and wait until no edge serves them.
+                    Purge cached objects on all edges. Exits with 8 if some may still serve them.
 
-                    Usage: neuroctl cache purge KEY... | --tag T... | --prefix P | --all [--soft] [--dry-run]
+                    Usage: neuroctl cache purge KEY... | --tag T... | --prefix P | --all [--soft] [--wait] [--dry-run]
 
                     Examples:
                       neuroctl cache purge https://example.com/logo.png
@@ -35,6 +35,7 @@ final class CachePurge {
                       --prefix P             All objects whose key has this prefix. Asks for confirmation.
                       --all                  All objects. Asks for confirmation.
                       --soft                 Mark the objects stale instead of removing them. Does not ask.
+                      --wait                 Wait for nodes that are cut off, at most until their time is over.
                       --dry-run              Count the objects, but purge none.
                       --edge HOST:PORT       HTTP address of an edge. Default: the first to respond.
                     """,
@@ -71,7 +72,7 @@ final class CachePurge {
         if (count.objects() > 0 && !arguments.has("--soft")) {
             io.confirm(count + " would be purged on all edges");
         }
-        Json reply = purge(target, names, arguments.has("--soft"), named, io);
+        Json reply = purge(target, names, arguments, io);
         String found = reply.text("/found");
         boolean isFound = !found.equals("false");
         if (io.format().isObject()) {
@@ -107,19 +108,20 @@ final class CachePurge {
         }
     }
 
-    private static Json purge(
-            Target target, List<String> names, boolean isSoft, String named, Io io)
+    private static Json purge(Target target, List<String> names, Arguments arguments, Io io)
             throws IOException {
         String field = target.name().toLowerCase(Locale.ROOT);
-        JsonObject body = new JsonObject().put("soft", isSoft);
+        JsonObject body = new JsonObject().put("soft", arguments.has("--soft"));
         switch (target) {
             case KEYS, TAGS -> body.putTexts(field, names);
             case PREFIX -> body.put(field, names.getFirst());
             case ALL -> body.put(field, true);
         }
-        try (EdgeClient edge = EdgeClient.connect(named, io)) {
+        try (EdgeClient edge = EdgeClient.connect(arguments.value("--edge"), io)) {
             EdgeClient.Response response = edge.post("/purge", body.toString());
-            if (response.status() != 200) {
+            if (response.status() == PendingWrite.ACCEPTED) {
+                return PendingWrite.follow(response, arguments, io);
+            } else if (response.status() != 200) {
                 throw edge.failure(response);
             }
             byte[] reply = response.body().readNBytes(MAX_REPLY_BYTES);

@@ -68,6 +68,20 @@ final class ClusterCommands {
                         ClusterCommands::drain),
                 new Command(
                         """
+                        State that a node is dead, so that no purge waits for it.
+
+                        Usage: neuroctl cluster fence ID
+
+                        Examples:
+                          neuroctl cluster fence 7
+                          neuroctl cluster fence 7 --timeout 30s
+
+                        Arguments:
+                          ID                     Member id, from 1. If it is only cut off, it may serve purged content.
+                        """,
+                        ClusterCommands::fence),
+                new Command(
+                        """
                         Promote a learner to a voter.
 
                         Usage: neuroctl cluster promote ID
@@ -187,6 +201,12 @@ final class ClusterCommands {
         return ExitCode.OK;
     }
 
+    private static int fence(Arguments arguments, Io io) throws IOException {
+        io.client().fence(arguments.member());
+        io.info("fenced n" + arguments.member() + "; no purge waits for it until it is back");
+        return ExitCode.OK;
+    }
+
     private static int promote(Arguments arguments, Io io) throws IOException {
         io.client().promoteMember(arguments.member());
         io.info("promoted n" + arguments.member());
@@ -198,6 +218,7 @@ final class ClusterCommands {
         io.confirm("member n" + id + " would be removed from the cluster");
         io.client().removeMember(id);
         io.info("removed n" + id + "; stop neurod there, unless you add it again");
+        io.info("if it is dead, purges wait for it until you run neuroctl cluster fence " + id);
         return ExitCode.OK;
     }
 

@@ -26,6 +26,9 @@ final class ExitCode {
     /** The cluster is not healthy. */
     static final int UNHEALTHY = 7;
 
+    /** The change is committed, but some nodes may still serve the old content. */
+    static final int PENDING = 8;
+
     /** The reader closed stdout: 128 plus the number of SIGPIPE. */
     static final int BROKEN_PIPE = 141;
 

@@ -100,6 +100,7 @@ final class Help {
                           5    unauthorized
                           6    unexpected current value (cas, put --if-absent)
                           7    unhealthy (status --check, doctor)
+                          8    pending: some nodes may still serve the old content
                           130  interrupted
                           141  stdout closed by its reader
                         """)

@@ -7,6 +7,7 @@ import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.TokenList;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -171,8 +172,15 @@ final class TokenCommands {
                 ExitCode.TRY_LATER, "others keep changing the tokens", "try again in a moment");
     }
 
-    /** Waits until all nodes use what was written. */
+    /** Waits until all nodes use what was written, and names those that do not. */
     private static void awaitNodes(Io io) throws IOException {
-        io.client().purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
+        Reply.Purged purge =
+                io.client().purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
+        for (Reply.PendingNode pending : purge.pending()) {
+            io.info(
+                    "n"
+                            + pending.node()
+                            + " has not replied: it uses the old tokens until it does");
+        }
     }
 }

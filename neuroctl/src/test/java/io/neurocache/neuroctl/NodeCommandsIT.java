@@ -187,6 +187,23 @@ class NodeCommandsIT {
     }
 
     @Test
+    void aPendingPurgeHasItsOwnExitCodeOrIsWaitedFor() {
+        String pending =
+                "{\"index\":17,\"pending\":[{\"node\":7,\"until\":\"2030-01-01T00:00:00Z\"}]}";
+        pages.put("/purge", pending);
+        statuses.put("/purge", 202);
+        assertEquals(8, run("cache", "purge", "a", "--json"));
+        assertEquals(pending + "\n", out.toString(UTF_8));
+        assertTrue(err.toString(UTF_8).contains("n7 until 2030-01-01T00:00:00Z"), err::toString);
+
+        pages.put("/purge/17", "{\"index\":17,\"pending\":[]}");
+        targets.clear();
+        assertEquals(0, run("cache", "purge", "a", "--wait"), err::toString);
+        assertEquals(List.of("/purge", "/purge/17"), targets);
+        assertTrue(err.toString(UTF_8).endsWith("purged on all edges\n"), err::toString);
+    }
+
+    @Test
     void anEdgePurgesBecauseItKnowsTheKeysOfAUrl() {
         pages.put("/purge", "{\"index\":17,\"found\":true}");
         assertEquals(0, run("cache", "purge", "https://example.com/a?utm_source=x", "img/b"));

@@ -52,7 +52,7 @@ class TokenCommandsIT {
                 yield new Reply.Written(1);
             }
             case KvRequest.Cas _ -> new Reply.CasFailed(stored, "changed");
-            default -> new Reply.Purged(2, false);
+            default -> new Reply.Purged(2, false, List.of());
         };
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
@@ -18,6 +19,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,12 +96,28 @@ final class EdgeLifecycle {
             return;
         }
         if (!cluster.awaitLease(LEASE_WAIT)) {
-            LOG.info("no lease yet: cached responses are revalidated before use");
+            LOG.info(
+                    cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE)
+                            ? "no lease yet: cached responses are served for stale-when-partitioned"
+                            : "no lease yet: cached responses are fetched again");
         }
         try {
             if (cluster.isLeased(cluster.appliedIndex()) && !edge.resolveStagedPuts(LEASE_WAIT)) {
                 LOG.info("interrupted PUTs will be resolved in the background");
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the lease of a node that stops, so that no purge waits for it. */
+    static void returnLease(ClusterServer raft) {
+        try {
+            raft.returnLease().get(LEASE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException _) {
+            LOG.warn(
+                    "the leader did not confirm the return of the lease: purges may be pending"
+                            + " until this node is back or fenced");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -65,6 +65,7 @@ record Node(
         EvictionManager eviction,
         Edge edge,
         ClusterServer raft,
+        RaftCluster cluster,
         EdgeMembership membership,
         CertificateManager certificateManager,
         ClusterConfig clusterConfig,
@@ -95,7 +96,8 @@ record Node(
             // after the edge.
             ClusterServerConfig raftConfig = RaftSettings.of(settings, Version.text(), data.raft());
             ClusterServer raft = new ClusterServer(raftConfig);
-            RaftCluster cluster = new RaftCluster(raft, raftConfig.lease(), System::nanoTime);
+            RaftCluster cluster = new RaftCluster(raft, System::nanoTime);
+            cluster.setRoutes(settings.origins().routes());
             RaftCatalog catalog = new RaftCatalog(raft, settings.id());
             EvictionManager eviction =
                     new EvictionManager(
@@ -132,6 +134,7 @@ record Node(
                             });
             startRaft(settings, raft, events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
+            open.add("lease", () -> EdgeLifecycle.returnLease(raft));
 
             CertificateManager certificateManager =
                     new CertificateManager(raft, data.tls(), Clock.systemUTC());
@@ -188,6 +191,7 @@ record Node(
                             eviction,
                             edge,
                             raft,
+                            cluster,
                             membership,
                             certificateManager,
                             clusterConfig,
@@ -334,6 +338,7 @@ record Node(
             throws IOException {
         Routes routes = origins.routes();
         edge.replace(routes, certificates);
+        cluster.setRoutes(routes);
         publish(origins, certificates.own());
         raft.replaceSecurity(security);
         accessLog.ifPresent(AccessLog::reopen);

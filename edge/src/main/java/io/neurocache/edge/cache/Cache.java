@@ -4,6 +4,7 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
@@ -38,6 +39,9 @@ public final class Cache {
     private static final long CATCH_UP_MILLIS = 2;
 
     private static final int MAX_CATCH_UP_CHECKS = 50;
+
+    /** Marks a hit in Cache-Status that no lease covers. */
+    private static final String LEASE_LOST = "lease-lost";
 
     private final ResponseStore store;
     private final Variants variants;
@@ -169,10 +173,17 @@ public final class Cache {
                         directives, freshness, now, RouteRules.reuse(cacheRequest, directives));
         // Checked last, so that it covers any pause during the steps above.
         boolean leased = cluster.isLeased(found.seenIndex());
+        HitDecision.Source source = source(cacheRequest, head);
+        Route route = cacheRequest.route();
+        long staleNanos =
+                leased || route == null || source == HitDecision.Source.NONE
+                        ? 0
+                        : route.staleWhenPartitionedNanos();
+        boolean mayServe = leased || cluster.mayServe(found.seenIndex(), staleNanos);
         boolean isSwept =
                 head.asOfIndex() < cluster.activePurges().droppedIndex()
                         && !store.isCurrent(found.handle());
-        if (isSwept || (!leased && cluster.isLeased(cluster.appliedIndex()))) {
+        if (isSwept || (!mayServe && cluster.mayServe(cluster.appliedIndex(), staleNanos))) {
             // A purge that the lookup missed may have left the table, or come with a new lease.
             store.slab().release(found.handle());
             lookUp(exchange, cacheRequest, attempts);
@@ -183,15 +194,14 @@ public final class Cache {
             verdict = Verdict.PURGED;
         }
         count(verdict);
-        boolean isCovered = leased || isRecentlyFilled(found, cacheRequest);
-        HitDecision.Source source = source(cacheRequest, head);
+        boolean isCovered = mayServe || isRecentlyFilled(found, cacheRequest);
         HitDecision decision =
                 HitDecision.of(
                         verdict,
                         reuse,
                         isCovered
-                                ? HitDecision.LeaseRule.LEASED
-                                : RouteRules.withoutLease(cacheRequest, cluster),
+                                ? HitDecision.LeaseRule.SERVE
+                                : RouteRules.withoutLease(cacheRequest),
                         source,
                         directives.onlyIfCached());
         if (cacheRequest.peer() != null) {
@@ -200,11 +210,18 @@ public final class Cache {
                 && RouteRules.mayServeStale(cacheRequest, directives, freshness, now)) {
             decision = decideDuringOutage(cacheRequest);
         }
-        if (!isCovered && decision != HitDecision.SERVE_UNLEASED) {
+        if (!isCovered) {
             counters.unleased.increment();
         }
         MissReason reason = verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED;
-        act(decision, exchange, cacheRequest, attempts, found, reason);
+        act(
+                decision,
+                exchange,
+                cacheRequest,
+                attempts,
+                found,
+                reason,
+                mayServe && !leased ? LEASE_LOST : "");
     }
 
     /**
@@ -249,27 +266,25 @@ public final class Cache {
             CacheRequest cacheRequest,
             int attempts,
             LookupResult found,
-            MissReason reason) {
+            MissReason reason,
+            String detail) {
         switch (decision) {
-            case SERVE -> hit(exchange, cacheRequest, attempts, found, "");
+            case SERVE -> hit(exchange, cacheRequest, attempts, found, detail);
             case SERVE_STALE -> {
                 counters.servedStale.increment();
-                hit(exchange, cacheRequest, attempts, found, "");
+                hit(exchange, cacheRequest, attempts, found, detail);
             }
             case SERVE_AND_REVALIDATE -> {
                 missHandler.refresh(exchange, cacheRequest, found.stale(Fallback.ALLOWED));
                 counters.servedStale.increment();
-                hit(exchange, cacheRequest, attempts, found, "");
+                hit(exchange, cacheRequest, attempts, found, detail);
             }
-            case SERVE_UNLEASED -> {
-                counters.servedUnleased.increment();
-                hit(exchange, cacheRequest, attempts, found, "lease-lost");
-            }
+
             case VALIDATE -> {
                 countMiss(exchange, cacheRequest, attempts, reason);
                 validate(exchange, cacheRequest, attempts, found, Fallback.ALLOWED);
             }
-            case VALIDATE_STRICTLY -> {
+            case REFETCH -> {
                 countMiss(exchange, cacheRequest, attempts, reason);
                 validate(exchange, cacheRequest, attempts, found, Fallback.FORBIDDEN);
             }
@@ -319,6 +334,9 @@ public final class Cache {
         PeerRequestInfo peer = cacheRequest.peer();
         if (attempts == 0 && peer == null) {
             counters.hits.increment();
+            if (!detail.isEmpty()) {
+                counters.servedUnleased.increment();
+            }
         }
         store.served(found.handle());
         scrubber.served(found.handle());

@@ -14,12 +14,11 @@ enum HitDecision {
     SERVE_STALE,
     /** Serve it although it is stale, and revalidate it in the background. */
     SERVE_AND_REVALIDATE,
-    /** Serve it without a lease and mark the response as such. */
-    SERVE_UNLEASED,
+
     /** Validate it first. It may be served if the origin fails. */
     VALIDATE,
-    /** Validate it first. It must not be served if the origin fails. */
-    VALIDATE_STRICTLY,
+    /** Fetch it again. It may have been purged, so no 304 and no error brings it back. */
+    REFETCH,
     /** Remove it and treat the request as a miss. */
     REMOVE,
     /** Respond 503: it may have been purged. */
@@ -29,14 +28,12 @@ enum HitDecision {
 
     /** What the lease allows, or without a lease the route. */
     enum LeaseRule {
-        /** There is a lease: responses may be served without validation. */
-        LEASED,
-        /** Validate before serving. */
-        VALIDATE_FIRST,
-        /** Do not serve. */
-        FAIL,
-        /** Serve without a lease, for a limited time. */
-        SERVE
+        /** There is a lease, or it ended less than {@code stale-when-partitioned} ago. */
+        SERVE,
+        /** Ask upstream. */
+        REFETCH,
+        /** Respond with an error. */
+        FAIL
     }
 
     /** Where a stored response can be renewed. */
@@ -68,28 +65,22 @@ enum HitDecision {
         }
 
         return switch (leaseRule) {
-            case LEASED -> leased(reuse);
-            case VALIDATE_FIRST -> validateStrictly(onlyIfCached);
+            case SERVE -> leased(reuse);
+            case REFETCH -> onlyIfCached ? GATEWAY_TIMEOUT : REFETCH;
             case FAIL -> REJECT;
-            case SERVE ->
-                    reuse instanceof Reuse.Fresh ? SERVE_UNLEASED : validateStrictly(onlyIfCached);
         };
     }
 
     /**
      * Returns the decision for a peer. A peer treats what it gets as current, so it gets nothing
-     * that is stale or not covered by the lease.
+     * that is stale.
      */
     HitDecision forPeer(Source source, boolean onlyIfCached) {
         return switch (this) {
-            case SERVE_STALE, SERVE_AND_REVALIDATE, SERVE_UNLEASED ->
+            case SERVE_STALE, SERVE_AND_REVALIDATE ->
                     source == Source.NONE ? REJECT : onlyIfCached ? GATEWAY_TIMEOUT : VALIDATE;
-            case SERVE, VALIDATE, VALIDATE_STRICTLY, REMOVE, REJECT, GATEWAY_TIMEOUT -> this;
+            case SERVE, VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT -> this;
         };
-    }
-
-    private static HitDecision validateStrictly(boolean onlyIfCached) {
-        return onlyIfCached ? GATEWAY_TIMEOUT : VALIDATE_STRICTLY;
     }
 
     private static HitDecision leased(Reuse reuse) {
@@ -111,7 +102,7 @@ enum HitDecision {
         if (verdict != Verdict.CURRENT || isExpired) {
             return REMOVE;
         }
-        if (leaseRule != LeaseRule.LEASED) {
+        if (leaseRule != LeaseRule.SERVE) {
             return REJECT;
         }
         return switch (reuse) {

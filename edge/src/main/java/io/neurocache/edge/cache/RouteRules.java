@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
@@ -96,19 +95,11 @@ final class RouteRules {
                 instanceof StaleIfError.ServeStale;
     }
 
-    /** Returns what the route allows for stored responses while there is no lease. */
-    static HitDecision.LeaseRule withoutLease(CacheRequest cacheRequest, Cluster cluster) {
+    /** Returns what the route asks for once stored responses may no longer be served. */
+    static HitDecision.LeaseRule withoutLease(CacheRequest cacheRequest) {
         Route route = cacheRequest.route();
-        if (route == null) {
-            return HitDecision.LeaseRule.FAIL;
-        }
-        return switch (route.get(RouteKey.WHEN_PARTITIONED)) {
-            case REVALIDATE -> HitDecision.LeaseRule.VALIDATE_FIRST;
-            case FAIL -> HitDecision.LeaseRule.FAIL;
-            case SERVE_STALE ->
-                    cluster.lostForNanos() < route.get(RouteKey.STALE_WHEN_PARTITIONED).toNanos()
-                            ? HitDecision.LeaseRule.SERVE
-                            : HitDecision.LeaseRule.VALIDATE_FIRST;
-        };
+        return route == null || route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL
+                ? HitDecision.LeaseRule.FAIL
+                : HitDecision.LeaseRule.REFETCH;
     }
 }

@@ -128,7 +128,12 @@ public final class SyntheticResponses {
 
     /** Sends JSON. */
     public void json(Exchange exchange, int status, String json) {
-        send(exchange, status, "application/json", json, Fields.EMPTY);
+        json(exchange, status, json, Fields.EMPTY);
+    }
+
+    /** Sends JSON with additional fields. */
+    public void json(Exchange exchange, int status, String json, Fields more) {
+        send(exchange, status, "application/json", json, more);
     }
 
     /** Sends 503 because too many requests wait for the same object. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge.coherence;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -9,18 +10,31 @@ import java.util.function.Consumer;
  * <p>Safe from any thread; no method blocks.
  */
 public interface Cluster {
+    /** Twice the interval between two renewals of the lease. */
+    Duration MAX_LAG = Duration.ofSeconds(2);
+
     /**
-     * Returns whether a stored response may be served without validation. Reads the clock, so call
-     * it after the lookup and before the response starts.
+     * Returns whether a stored response may be served. Reads the clock, so call it after the lookup
+     * and before the response starts.
      *
      * @param seenIndex the {@link #appliedIndex} before the lookup. A lease that was lost and
-     *     renewed since then does not cover the lookup ({@link Lease#covers})
+     *     renewed since then does not cover the lookup
+     * @param staleNanos for how long after the lease the response's route allows it. The cluster
+     *     may allow less
      */
-    boolean isLeased(long seenIndex);
+    boolean mayServe(long seenIndex, long staleNanos);
+
+    /** Returns whether there is a lease, so that any stored response {@link #mayServe}. */
+    default boolean isLeased(long seenIndex) {
+        return mayServe(seenIndex, 0);
+    }
+
+    /** Returns whether this node has applied all that was committed {@link #MAX_LAG} ago. */
+    boolean isUpToDate();
 
     /**
      * Returns for how many nanoseconds there has been no lease: 0 if there is one, {@link
-     * Long#MAX_VALUE} if there never was ({@link Lease#lostForNanos}).
+     * Long#MAX_VALUE} if there never was .
      */
     long lostForNanos();
 
@@ -46,6 +60,12 @@ public interface Cluster {
      * @param callback called once, on any thread, within a bounded time
      */
     void purge(Purge purge, Consumer<Outcome> callback);
+
+    /**
+     * Asks whether the purges up to a log index are confirmed. Calls back like {@link #purge};
+     * {@link Reason#REJECTED} means that the log has no such index.
+     */
+    void findPending(long index, Consumer<Outcome> callback);
 
     /** Submits a purge without waiting for the outcome. It may be lost. */
     void purgeAsync(Purge purge);

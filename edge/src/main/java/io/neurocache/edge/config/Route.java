@@ -46,11 +46,10 @@ public final class Route {
      * know whether they were purged.
      */
     public enum WhenPartitioned {
-        /** They are revalidated with the origin first. */
-        REVALIDATE,
+
         /** Requests for them get 503. */
         FAIL,
-        /** They are served for a limited time, marked as stale. */
+        /** They are served for {@link RouteKey#STALE_WHEN_PARTITIONED}, then fetched again. */
         SERVE_STALE
     }
 
@@ -161,6 +160,13 @@ public final class Route {
                         cookieFilter == null ? "" : cookieFilter.names(),
                         distinctions);
         return Math.max(1, ByteBuffer.wrap(Sha256.of(parts.toString())).getLong() >>> 16);
+    }
+
+    /** Returns for how long after the end of the lease its stored responses are served. */
+    public long staleWhenPartitionedNanos() {
+        return get(RouteKey.WHEN_PARTITIONED) == WhenPartitioned.FAIL
+                ? 0
+                : get(RouteKey.STALE_WHEN_PARTITIONED).toNanos();
     }
 
     /** Returns the value of a key that has a default. */

@@ -242,11 +242,11 @@ public final class RouteKey<T> {
 
     /** How stored responses are used while the edge has no lease. */
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
-            oneOf("when-partitioned", WhenPartitioned.REVALIDATE, WhenPartitioned.values());
+            oneOf("when-partitioned", WhenPartitioned.SERVE_STALE, WhenPartitioned.values());
 
     /** How long after losing the lease {@link WhenPartitioned#SERVE_STALE} still serves them. */
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
-            duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofSeconds(30));
+            duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
     /** Whether the edge may fetch objects that no client has requested yet. */
     public static final RouteKey<Boolean> PREFETCH =

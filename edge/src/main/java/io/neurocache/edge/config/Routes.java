@@ -198,6 +198,29 @@ public final class Routes {
         return of(host).match(host, path, request);
     }
 
+    /** Returns whether a key or page may have an origin, whatever the request for it is. */
+    public boolean mayHaveOrigin(String key) {
+        String path = UrlPath.of(key).literal();
+        return CacheKey.isPage(key)
+                || of("").rules().stream()
+                        .anyMatch(rule ->
+                                rule.has(RouteKey.ORIGIN)
+                                        && rule.conditions().allowHost("")
+                                        && rule.pattern().matches(path));
+    }
+
+    /** Returns the longest {@link Route#staleWhenPartitionedNanos} of the routes. */
+    public long longestStaleNanos() {
+        return all.stream()
+                .filter(each ->
+                        each.rule.has(RouteKey.ORIGIN)
+                                || each.rule.has(RouteKey.STALE_WHEN_PARTITIONED)
+                                || each.rule.has(RouteKey.WHEN_PARTITIONED))
+                .mapToLong(each -> each.route.staleWhenPartitionedNanos())
+                .max()
+                .orElse(0);
+    }
+
     private RuleList of(String host) {
         RuleList ofSite = ofSites.find(host);
         return ofSite == null ? general : ofSite;

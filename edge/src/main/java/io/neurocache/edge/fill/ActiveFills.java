@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * The fills in progress. A request joins the one for its object or starts it.
  *
  * <p>A request that joins a running fill may get a response that the origin sent before the request
- * arrived. That is correct as long as this edge cannot have missed a purge in between, which the
- * lease guarantees. Without a lease the request is deferred, together with all others that arrive
- * in the meantime. When the fill is over, the first of them starts the next one, whose response
- * they all may use ({@link #isFilledSince}). The origin gets one request at a time in both cases.
+ * arrived. That is correct as long as this edge may serve from its cache, because no purge is
+ * confirmed without it. Otherwise the request is deferred, together with all others that arrive in
+ * the meantime. When the fill is over, the first of them starts the next one, whose response they
+ * all may use ({@link #isFilledSince}). The origin gets one request at a time in both cases.
  *
  * <p>A fill is charged to its initiator's exchange, and waits for a connection like any request.
  * Those without an initiator share a {@link Budget} of {@code max-fills}.
@@ -186,7 +186,9 @@ public final class ActiveFills {
         }
         // Before the lookup: a fill that a purge has superseded is then recognized as such.
         Cluster cluster = shared.cluster();
-        boolean isLeased = cluster.isLeased(cluster.appliedIndex());
+        long seenIndex = cluster.appliedIndex();
+        boolean mayJoin =
+                cluster.isLeased(seenIndex) || request.toFetch().mayReuse(cluster, seenIndex);
         Joined joined =
                 joinOrCreate(
                         key,
@@ -210,7 +212,7 @@ public final class ActiveFills {
             return;
         }
         shared.counters().collapsed.increment();
-        if (isLeased || fill.number() > request.fillsAtArrival()) {
+        if (mayJoin || fill.number() > request.fillsAtArrival()) {
             fill.join(request);
         } else {
             fill.defer(request);

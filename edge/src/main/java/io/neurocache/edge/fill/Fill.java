@@ -6,6 +6,7 @@ import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
@@ -168,16 +169,21 @@ final class Fill implements OriginListener {
                         stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
                         shared.clock().nanoTime());
         this.validation =
-                stale == null || isPurged(stale)
-                        ? null
-                        : new Validation(shared, request, purgeGuard, number, stale);
+                stale != null && mayValidate(stale)
+                        ? new Validation(shared, request, purgeGuard, number, stale)
+                        : null;
     }
 
-    /** Detects a purge between the lookup and the creation of the guard, which sees later ones. */
-    private boolean isPurged(StaleResponse stale) {
-        return stale.head().verdict(shared.cluster().activePurges(), request.key())
-                        == Verdict.PURGED
-                || !shared.store().isCurrent(stale.handle());
+    /**
+     * Returns whether no confirmed purge can cover a stored response. Otherwise a 304 would bring
+     * it back, as the origin's validators need not change with the content. Later purges meet the
+     * guard.
+     */
+    private boolean mayValidate(StaleResponse stale) {
+        Cluster cluster = shared.cluster();
+        return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
+                && shared.store().isCurrent(stale.handle())
+                && request.mayReuse(cluster, purgeGuard.index());
     }
 
     /** Returns its sequence number. Safe from any thread. */

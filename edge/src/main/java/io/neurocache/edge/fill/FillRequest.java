@@ -1,8 +1,10 @@
 package io.neurocache.edge.fill;
 
 import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.ReusePolicy;
@@ -35,6 +37,12 @@ public record FillRequest(
     /** Returns the cache key of the object. */
     public String key() {
         return client.key();
+    }
+
+    /** Returns whether what this edge had as of a log index may still be served on this route. */
+    boolean mayReuse(Cluster cluster, long seenIndex) {
+        Route route = client.route();
+        return cluster.mayServe(seenIndex, route == null ? 0 : route.staleWhenPartitionedNanos());
     }
 
     /** Returns the client that is charged for the fill. */

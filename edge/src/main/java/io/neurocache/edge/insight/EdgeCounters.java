@@ -96,7 +96,7 @@ public final class EdgeCounters {
     /** Lookups that found an object that a soft purge had made stale. */
     public final LongAdder foundSoftPurged = new LongAdder();
 
-    /** Requests whose object was validated or refused because there was no lease. */
+    /** Requests whose object was fetched again or refused because there was no lease. */
     public final LongAdder unleased = new LongAdder();
 
     /** Requests served without a lease because their route allows it. */

@@ -62,7 +62,7 @@ public final class CatalogReporter implements AutoCloseable {
         this.worker = environment.worker("edge-placement");
         this.reportableObjects = new ReportableObjects(store, cluster.activePurges(), clock);
         long now = clock.nanoTime();
-        BooleanSupplier isUpToDate = () -> cluster.isLeased(cluster.appliedIndex());
+        BooleanSupplier isUpToDate = cluster::isUpToDate;
         this.reportVerifier =
                 new ReportVerifier(
                         reportableObjects, changed, objectCatalog, isUpToDate, this::wake);

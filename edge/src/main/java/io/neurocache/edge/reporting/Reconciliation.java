@@ -1,6 +1,7 @@
 package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the reporter's thread.
  */
 final class Reconciliation {
-    /** Longer than a lease, so that a lease held then was requested after all earlier reports. */
-    static final long SETTLE_NANOS = Duration.ofSeconds(2).toNanos();
+    /** A node that is up to date after this time has applied all earlier reports. */
+    static final long SETTLE_NANOS = Cluster.MAX_LAG.toNanos();
 
     static final long PERIOD_NANOS = Duration.ofMinutes(15).toNanos();
     static final long STEP_NANOS = Duration.ofMillis(50).toNanos();

@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the reporter's thread.
  */
 final class ReportVerifier {
-    /**
-     * Longer than a PUT takes to reach other edges, and than a lease, which shows we are current.
-     */
+    /** Longer than a PUT takes to reach other edges, and than the lag of a current node. */
     static final Duration WAIT = Duration.ofSeconds(3);
 
     private static final long WAIT_NANOS = WAIT.toNanos();

@@ -9,6 +9,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
 final class ClusterCommands {
     private static final long SWEEP_CHECK_MILLIS = 100;
     private static final int MAX_SWEEP_CHECKS = 100;
+
+    /** Asks about the leases alone. */
+    private static final String UPLOADS = "?uploads";
 
     private final Cluster cluster;
     private final ObjectCatalog objectCatalog;
@@ -121,7 +125,43 @@ final class ClusterCommands {
 
     /** Replaces all objects under a key by one on this edge. Calls back like {@link #purge}. */
     void supersede(Exchange exchange, ObjectCatalog.Held held, Consumer<Outcome> done) {
-        objectCatalog.supersede(held, onEventLoop(exchange, done));
+        objectCatalog.supersede(held, onEventLoop(exchange, ofKey(held.key(), done)));
+    }
+
+    /** Purges one key. Calls back like {@link #purge}. */
+    void delete(Exchange exchange, String key, Consumer<Outcome> done) {
+        purge(exchange, Purge.key(key), ofKey(key, done));
+    }
+
+    /** A key without an origin can only be an upload, so its writes wait for leases alone. */
+    private Consumer<Outcome> ofKey(String key, Consumer<Outcome> done) {
+        return routes.get().mayHaveOrigin(key) ? done : ofUploads(done);
+    }
+
+    private static Consumer<Outcome> ofUploads(Consumer<Outcome> done) {
+        return outcome ->
+                done.accept(
+                        outcome instanceof Outcome.Pending pending ? pending.ofUploads() : outcome);
+    }
+
+    /** Responds whether the purges and PUTs up to a log index are confirmed. */
+    void respondStatus(Exchange exchange, long index) {
+        Consumer<Outcome> respond =
+                outcome -> {
+                    switch (outcome) {
+                        case Outcome.Done _ ->
+                                syntheticResponses.json(exchange, 200, json(index, List.of()));
+                        case Outcome.Pending pending -> respondPending(exchange, pending);
+                        case Outcome.Unknown unknown
+                                when unknown.reason() == Cluster.Reason.REJECTED ->
+                                syntheticResponses.text(exchange, 404, "There is no such purge.");
+                        case Outcome.Unknown unknown ->
+                                syntheticResponses.unavailable(
+                                        exchange, sentence(unknown.message()) + "Try again.");
+                    }
+                };
+        boolean isUpload = exchange.request().target().endsWith(UPLOADS);
+        cluster.findPending(index, onEventLoop(exchange, isUpload ? ofUploads(respond) : respond));
     }
 
     private static Consumer<Outcome> onEventLoop(Exchange exchange, Consumer<Outcome> done) {
@@ -146,9 +186,19 @@ final class ClusterCommands {
 
     /** Responds 202 with the nodes that may still serve what a purge or PUT has replaced. */
     void respondPending(Exchange exchange, Outcome.Pending pending) {
+        // Where no node serves after its lease, the question for uploads has the same answer.
+        boolean isUpload =
+                !exchange.request().method().equals("POST")
+                        && pending.nodes().stream().allMatch(each -> each.staleMillis() == 0);
+        Fields location =
+                Fields.of("Location", "/purge/" + pending.index() + (isUpload ? UPLOADS : ""));
+        syntheticResponses.json(exchange, 202, json(pending.index(), pending.nodes()), location);
+    }
+
+    private String json(long index, List<Cluster.PendingNode> pending) {
         long now = clock.millis();
         StringJoiner nodes = new StringJoiner(",");
-        for (Cluster.PendingNode each : pending.nodes()) {
+        for (Cluster.PendingNode each : pending) {
             long until = Math.ceilDiv(now + each.leaseMillis() + each.staleMillis(), 1000);
             nodes.add(
                     "{\"node\":"
@@ -157,8 +207,7 @@ final class ClusterCommands {
                             + Instant.ofEpochSecond(until)
                             + "\"}");
         }
-        syntheticResponses.json(
-                exchange, 202, "{\"index\":" + pending.index() + ",\"pending\":[" + nodes + "]}");
+        return "{\"index\":" + index + ",\"pending\":[" + nodes + "]}";
     }
 
     /** Responds that a purge or PUT failed or that its outcome is unknown. */

@@ -1,12 +1,11 @@
 package io.neurocache.edge.write;
 
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 
 /**
- * Handles {@code DELETE /cache/{key}}. When the client gets its response, no edge serves the object
+ * Handles {@code DELETE /cache/{key}}. When the client gets 204 or 404, no edge serves the object
  * anymore.
  *
  * <p>Confined to the exchange's event loop.
@@ -41,7 +40,7 @@ final class DeleteHandler {
 
     private void purge() {
         if (condition.holds()) {
-            shared.commands().purge(exchange, Purge.key(key), this::respond);
+            shared.commands().delete(exchange, key, this::respond);
         } else {
             shared.keyLocks().unlock(key);
             shared.responses().preconditionFailed(exchange);

@@ -8,6 +8,7 @@ import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.ResponseStore;
@@ -98,6 +99,18 @@ public final class ObjectApi {
     /** Handles {@code POST /purge}. */
     public void purge(Exchange exchange) {
         PurgeHandler.start(shared, exchange);
+    }
+
+    /** Handles {@code GET /purge/{index}}. */
+    public void purgeStatus(Exchange exchange, String index) {
+        if (!exchange.request().isRead()) {
+            shared.responses().text(exchange, 405, "Use GET.", Fields.of("Allow", "GET, HEAD"));
+        } else if (!index.matches("[1-9][0-9]{0,17}")) {
+            shared.responses()
+                    .text(exchange, 404, "Use /purge/{index}, with the index of a purge.");
+        } else {
+            shared.commands().respondStatus(exchange, Long.parseLong(index));
+        }
     }
 
     /** Handles the methods PURGE and BAN. */

@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Handles {@code POST /purge}. When the client gets its response, no edge serves the purged objects
- * anymore.
+ * Handles {@code POST /purge}. When the client gets 200, no edge serves the purged objects anymore.
  *
  * <p>Confined to the exchange's event loop.
  */

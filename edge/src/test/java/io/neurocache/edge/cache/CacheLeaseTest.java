@@ -1,8 +1,10 @@
 package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Route;
@@ -17,6 +19,7 @@ import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What an edge serves with and without a lease. */
 class CacheLeaseTest {
     private static final String PATH = "/cache/img/a";
+    private static final String BEARER = "Bearer " + EdgeRig.TOKEN;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     @TempDir Path folder;
@@ -40,8 +44,12 @@ class CacheLeaseTest {
                 folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));
     }
 
+    /** Returns an edge that serves nothing without a lease. */
     private VirtualEdge rig(TaggedOrigin origin) throws Exception {
-        return rig(origin, Route.WhenPartitioned.REVALIDATE);
+        Rule plain = Rule.of(Glob.of("**"), List.of(origin.origin().address()));
+        Rule route = plain.with(RouteKey.STALE_WHEN_PARTITIONED, Duration.ZERO);
+        return VirtualEdge.start(
+                folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));
     }
 
     @Test
@@ -57,18 +65,18 @@ class CacheLeaseTest {
     }
 
     @Test
-    void withoutALeaseAHitIsValidated() throws Exception {
+    void withoutALeaseAnObjectIsFetchedWithoutValidators() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
             rig.get(PATH);
             rig.cluster().loseLease(SECOND);
-            HttpResponse<String> validated = rig.get(PATH);
+            HttpResponse<String> fetched = rig.get(PATH);
             rig.get(PATH);
             rig.cluster().regainLease();
             HttpResponse<String> hit = rig.get(PATH);
 
-            assertEquals("v001", validated.body());
-            assertTrue(EdgeRig.status(validated).contains("fwd-status=304"));
+            assertEquals("v002", fetched.body(), "the origin would have said 304");
+            assertEquals("v003", hit.body());
             assertTrue(EdgeRig.status(hit).contains("hit"), EdgeRig.status(hit));
             assertEquals(3, origin.requests());
             assertEquals(2, rig.edge().counters().unleased.sum());
@@ -170,11 +178,11 @@ class CacheLeaseTest {
     }
 
     @Test
-    void aRouteCanServeForALimitedTimeWhenPartitioned() throws Exception {
+    void byDefaultHitsGoOnForAnHour() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
             rig.get(PATH);
-            rig.cluster().loseLease(30 * SECOND - 1);
+            rig.cluster().loseLease(3600 * SECOND - 1);
             HttpResponse<String> served = rig.get(PATH);
             assertTrue(
                     EdgeRig.status(served).matches("NeuroCache; hit; ttl=\\d+; detail=lease-lost"),
@@ -182,10 +190,96 @@ class CacheLeaseTest {
             assertEquals(1, rig.edge().counters().servedUnleased.sum());
             assertEquals(0, rig.edge().counters().unleased.sum());
 
-            rig.cluster().loseLease(30 * SECOND);
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd-status=304"));
-            rig.cluster().loseLease(Long.MAX_VALUE);
-            assertTrue(EdgeRig.status(rig.get(PATH)).contains("fwd-status=304"));
+            rig.cluster().loseLease(3600 * SECOND);
+            assertEquals("v002", rig.get(PATH).body());
+        }
+    }
+
+    @Test
+    void anEdgeThatIsCutOffKeepsCachingAndCollapsing() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
+            CountDownLatch goOn = origin.hold();
+            rig.cluster().loseLease(SECOND);
+            Call first = send(rig);
+            Call second = send(rig);
+            goOn.countDown();
+            assertEquals("v001", first.get().body());
+            assertEquals("v001", second.get().body());
+            assertEquals("v001", rig.get(PATH).body());
+            assertEquals(1, origin.requests());
+        }
+    }
+
+    @Test
+    void anUploadIsNeverServedWithoutALease() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin, Route.WhenPartitioned.SERVE_STALE)) {
+            rig.send("PUT", PATH, "mine");
+            rig.cluster().loseLease(SECOND);
+            assertEquals(503, rig.get(PATH).statusCode());
+        }
+    }
+
+    @Test
+    void aPrefetchDoesNotValidateWhatMayHaveBeenPurged() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            rig.get(PATH);
+            rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), true));
+            rig.cluster().loseLease(SECOND);
+            rig.edge().prefetch(List.of("img/a"));
+            rig.passUntil(() -> origin.requests() == 2, () -> "not asked");
+            assertNull(origin.origin().requests().get(1).field("If-None-Match"));
+        }
+    }
+
+    // ---- Replies to publishers.
+
+    @Test
+    void aPurgeThatHasNotReachedANodeIsAccepted() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            rig.cluster().cutOff(new PendingNode(7, 0, 3_600_000));
+            Instant before = rig.now();
+            HttpResponse<String> purge = rig.send("POST", "/purge", "{\"all\":true}");
+
+            assertEquals(202, purge.statusCode());
+            String start = "{\"index\":11,\"pending\":[{\"node\":7,\"until\":\"";
+            assertTrue(purge.body().startsWith(start), purge.body());
+            Instant until =
+                    Instant.parse(purge.body().substring(start.length()).replace("\"}]}\n", ""));
+            assertEquals(60, Duration.between(before, until).toMinutes());
+            assertEquals(202, rig.send("DELETE", PATH, "").statusCode());
+            assertEquals(202, rig.send("PUT", PATH, "mine").statusCode());
+            assertEquals(202, rig.send("PURGE", "/page", "").statusCode());
+            assertEquals(
+                    202, rig.send("GET", "/purge/11", "", "Authorization", BEARER).statusCode());
+
+            rig.cluster().cutOff();
+            HttpResponse<String> status = rig.send("GET", "/purge/11", "", "Authorization", BEARER);
+            assertEquals(200, status.statusCode());
+            assertEquals("{\"index\":11,\"pending\":[]}\n", status.body());
+            assertEquals(
+                    404, rig.send("GET", "/purge/99", "", "Authorization", BEARER).statusCode());
+            assertEquals(
+                    404, rig.send("GET", "/purge/x", "", "Authorization", BEARER).statusCode());
+        }
+    }
+
+    @Test
+    void writesOfAKeyWithoutAnOriginWaitForLeasesOnly() throws Exception {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
+            rig.cluster().cutOff(new PendingNode(7, 1, 3_600_000));
+            assertEquals(202, rig.send("PUT", PATH, "mine").statusCode());
+
+            rig.cluster().cutOff(new PendingNode(7, 0, 3_600_000));
+            assertEquals(
+                    200,
+                    rig.send("GET", "/purge/11?uploads", "", "Authorization", BEARER).statusCode());
+            assertEquals(204, rig.send("PUT", PATH, "newer").statusCode());
+            assertEquals(204, rig.send("DELETE", PATH, "").statusCode());
         }
     }
 
@@ -223,10 +317,10 @@ class CacheLeaseTest {
 
             assertEquals("v001", first.get().body());
             for (Call each : rush) {
-                assertEquals("v001", each.get().body());
+                assertEquals("v002", each.get().body());
             }
             assertEquals(2, origin.requests(), "one for all of them");
-            assertEquals("\"e\"", origin.origin().requests().get(1).field("If-None-Match"));
+            assertNull(origin.origin().requests().get(1).field("If-None-Match"));
         }
     }
 

@@ -25,23 +25,18 @@ class HitDecisionTest {
     @ParameterizedTest
     @CsvSource({
         // verdict, reuse, lease rule, only-if-cached, expected
-        "CURRENT, fresh, LEASED, false, SERVE",
-        "CURRENT, max-stale, LEASED, false, SERVE_STALE",
-        "CURRENT, swr, LEASED, false, SERVE_AND_REVALIDATE",
-        "CURRENT, stale, LEASED, false, VALIDATE",
-        "CURRENT, timeout, LEASED, true, GATEWAY_TIMEOUT",
-        "CURRENT, fresh, VALIDATE_FIRST, false, VALIDATE_STRICTLY",
-        "CURRENT, swr, VALIDATE_FIRST, false, VALIDATE_STRICTLY",
-        "CURRENT, fresh, VALIDATE_FIRST, true, GATEWAY_TIMEOUT",
+        "CURRENT, fresh, SERVE, false, SERVE",
+        "CURRENT, max-stale, SERVE, false, SERVE_STALE",
+        "CURRENT, swr, SERVE, false, SERVE_AND_REVALIDATE",
+        "CURRENT, stale, SERVE, false, VALIDATE",
+        "CURRENT, timeout, SERVE, true, GATEWAY_TIMEOUT",
+        "CURRENT, fresh, REFETCH, false, REFETCH",
+        "CURRENT, swr, REFETCH, false, REFETCH",
+        "CURRENT, fresh, REFETCH, true, GATEWAY_TIMEOUT",
         "CURRENT, fresh, FAIL, false, REJECT",
         "CURRENT, stale, FAIL, false, REJECT",
-        "CURRENT, fresh, SERVE, false, SERVE_UNLEASED",
-        "CURRENT, fresh, SERVE, true, SERVE_UNLEASED",
-        "CURRENT, swr, SERVE, false, VALIDATE_STRICTLY",
-        "CURRENT, stale, SERVE, false, VALIDATE_STRICTLY",
-        "SOFT_PURGED, stale, LEASED, false, VALIDATE",
-        "SOFT_PURGED, swr, LEASED, false, SERVE_AND_REVALIDATE",
-        "SOFT_PURGED, stale, SERVE, false, VALIDATE_STRICTLY",
+        "SOFT_PURGED, stale, SERVE, false, VALIDATE",
+        "SOFT_PURGED, swr, SERVE, false, SERVE_AND_REVALIDATE",
     })
     void withAnOrigin(
             Verdict verdict,
@@ -56,13 +51,13 @@ class HitDecisionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "CURRENT, fresh, LEASED, SERVE",
-        "CURRENT, swr, LEASED, SERVE_STALE",
-        "CURRENT, no-cache, LEASED, SERVE",
-        "CURRENT, stale, LEASED, REMOVE",
-        "CURRENT, timeout, LEASED, GATEWAY_TIMEOUT",
+        "CURRENT, fresh, SERVE, SERVE",
+        "CURRENT, swr, SERVE, SERVE_STALE",
+        "CURRENT, no-cache, SERVE, SERVE",
+        "CURRENT, stale, SERVE, REMOVE",
+        "CURRENT, timeout, SERVE, GATEWAY_TIMEOUT",
         "CURRENT, fresh, FAIL, REJECT",
-        "SOFT_PURGED, swr, LEASED, REMOVE",
+        "SOFT_PURGED, swr, SERVE, REMOVE",
     })
     void withoutAnOrigin(Verdict verdict, String http, LeaseRule leaseRule, HitDecision expected) {
         assertEquals(expected, HitDecision.of(verdict, reuse(http), leaseRule, Source.NONE, false));

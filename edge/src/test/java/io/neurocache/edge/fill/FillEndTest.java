@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,10 +161,11 @@ class FillEndTest {
     @Test
     void aJoinedRequestKeepsTheStoredResponseItFound() throws Exception {
         CountDownLatch bothWait = new CountDownLatch(1);
+        AtomicInteger requests = new AtomicInteger();
         FakeOrigin.Script script =
                 with -> {
                     var request = with.next();
-                    if (request != null && request.field("If-None-Match") == null) {
+                    if (request != null && requests.incrementAndGet() == 1) {
                         with.send(STALE);
                     } else if (request != null) {
                         with.await(bothWait);
@@ -178,7 +180,7 @@ class FillEndTest {
                                 edge -> new FakeCluster(edge::apply))) {
             rig.get("/a");
             // Without a lease it may have been purged, so it must not replace an error.
-            rig.cluster().loseLease(0);
+            rig.cluster().loseLease(Long.MAX_VALUE);
             var first = rig.begin("/a");
             assertEquals(2, origin.requests().size());
             rig.cluster().regainLease();

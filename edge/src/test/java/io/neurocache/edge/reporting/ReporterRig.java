@@ -185,8 +185,18 @@ final class ReporterRig implements AutoCloseable {
         }
 
         @Override
-        public boolean isLeased(long seenIndex) {
+        public boolean mayServe(long seenIndex, long staleNanos) {
             return isLeased;
+        }
+
+        @Override
+        public boolean isUpToDate() {
+            return isLeased;
+        }
+
+        @Override
+        public void findPending(long index, Consumer<Outcome> callback) {
+            throw new AssertionError("the reporter asks for no purge");
         }
 
         @Override

@@ -31,6 +31,7 @@ public final class FakeCluster implements Cluster {
     private volatile long heldIndex;
     private volatile long lostForNanos = Long.MAX_VALUE;
     private volatile boolean holding;
+    private volatile List<PendingNode> pending = List.of();
     private volatile @Nullable Outcome refusal;
     private volatile long index = 10;
     private volatile long ordered = 10;
@@ -89,6 +90,11 @@ public final class FakeCluster implements Cluster {
         return leaseChecks.get();
     }
 
+    /** Sets the nodes that purges do not reach. */
+    public void cutOff(PendingNode... nodes) {
+        pending = List.of(nodes);
+    }
+
     public void holdPurges() {
         holding = true;
     }
@@ -118,13 +124,18 @@ public final class FakeCluster implements Cluster {
     // ---- For the edge.
 
     @Override
-    public boolean isLeased(long seenIndex) {
+    public boolean mayServe(long seenIndex, long staleNanos) {
         leaseChecks.incrementAndGet();
         Runnable deed = beforeLeaseCheck.getAndSet(null);
         if (deed != null) {
             deed.run();
         }
-        return leased && seenIndex >= heldIndex;
+        return (leased || lostForNanos < staleNanos) && seenIndex >= heldIndex;
+    }
+
+    @Override
+    public boolean isUpToDate() {
+        return leased;
     }
 
     @Override
@@ -155,8 +166,21 @@ public final class FakeCluster implements Cluster {
         } else if (holding) {
             held.add(new Held(purge, answer));
         } else {
-            answer.accept(execute(purge));
+            answer.accept(outcome(execute(purge)));
         }
+    }
+
+    @Override
+    public void findPending(long asked, Consumer<Outcome> answer) {
+        answer.accept(
+                asked > index
+                        ? new Outcome.Unknown(Reason.REJECTED, "no such entry")
+                        : outcome(new Outcome.Done(asked, false)));
+    }
+
+    private Outcome outcome(Outcome.Done done) {
+        List<PendingNode> nodes = pending;
+        return nodes.isEmpty() ? done : new Outcome.Pending(done.index(), done.isFound(), nodes);
     }
 
     @Override

@@ -31,7 +31,12 @@ public final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public boolean isLeased(long seenIndex) {
+    public boolean mayServe(long seenIndex, long staleNanos) {
+        return true;
+    }
+
+    @Override
+    public boolean isUpToDate() {
         return true;
     }
 
@@ -71,6 +76,11 @@ public final class StandaloneCluster implements Cluster {
         } finally {
             lock.unlock();
         }
+    }
+
+    @Override
+    public void findPending(long asked, Consumer<Outcome> callback) {
+        callback.accept(new Outcome.Done(asked, false));
     }
 
     @Override

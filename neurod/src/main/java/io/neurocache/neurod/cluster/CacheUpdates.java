@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.server.CacheListener;
+import io.neurocache.cluster.server.Lease;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.edge.coherence.ActivePurges;
@@ -150,8 +151,15 @@ public final class CacheUpdates implements CacheListener {
     }
 
     @Override
-    public void granted(long askedNanos, long index) {
-        cluster.granted(askedNanos, index);
-        edgeMembership.leaseGranted();
+    public long staleNanos() {
+        return cluster.staleNanos();
+    }
+
+    @Override
+    public void leaseChanged(Lease lease) {
+        cluster.leaseChanged(lease);
+        if (cluster.isLeased(cluster.appliedIndex())) {
+            edgeMembership.leaseGranted();
+        }
     }
 }

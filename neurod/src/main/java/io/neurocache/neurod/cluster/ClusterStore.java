@@ -18,7 +18,8 @@ import java.util.function.LongFunction;
 
 /**
  * The replicated key-value store, for what the nodes themselves keep in it. All methods block, for
- * at most {@value #TIMEOUT_SECONDS} seconds. Safe from any thread except Raft's event loop.
+ * at most {@value #TIMEOUT_SECONDS} seconds and a lease. Safe from any thread except Raft's event
+ * loop.
  */
 public final class ClusterStore {
     /** Longer than the cluster's own timeout for requests, unless elections take over 6 s. */
@@ -76,16 +77,21 @@ public final class ClusterStore {
 
     /**
      * Waits until all edges have what was written before, except those that lost their lease. That
-     * is what a purge waits for, so this purges an object that never exists.
+     * is what a purge finds out, so this purges an object that never exists.
      */
     public void awaitEdges() throws IOException, InterruptedException {
         List<ByteString> nothing = List.of(ByteString.utf8("neurocache/"));
         Reply reply =
                 send(id ->
                         new EdgeRequest.Purge(id, EdgeRequest.Purge.Target.KEYS, nothing, false));
-        if (!(reply instanceof Reply.Purged)) {
+        if (!(reply instanceof Reply.Purged purged)) {
             throw unconfirmed();
         }
+        Thread.sleep(
+                purged.pending().stream()
+                        .mapToLong(Reply.PendingNode::leaseMillis)
+                        .max()
+                        .orElse(0));
     }
 
     private Reply send(LongFunction<Request> request) throws IOException, InterruptedException {

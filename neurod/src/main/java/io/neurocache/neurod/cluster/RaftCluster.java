@@ -1,14 +1,15 @@
 package io.neurocache.neurod.cluster;
 
-import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.cluster.server.Lease;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.Lease;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Routes;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
@@ -40,23 +41,30 @@ public final class RaftCluster implements Cluster {
 
     private final ClusterAccess access;
     private final LongSupplier nanoClock;
-    private final Lease lease;
+
     private final ActivePurges activePurges = new ActivePurges(MAX_TRACKED_NAMES);
     private final AtomicInteger asyncPurges = new AtomicInteger();
     private final CountDownLatch firstLease = new CountDownLatch(1);
 
+    private volatile Lease lease;
+    private volatile long staleNanos;
+
+    /** The log has been applied up to this index, including purges. */
+    private volatile long appliedIndex;
+
     /** Updated after the purge is active and has been applied to the slab. */
     private volatile long lastPurgeIndex;
 
-    /**
-     * Creates a cluster without a lease.
-     *
-     * @param lease how long an edge may serve cached responses after the leader's last confirmation
-     */
-    public RaftCluster(ClusterAccess access, Duration lease, LongSupplier nanoClock) {
+    /** Creates a cluster without a lease. */
+    public RaftCluster(ClusterAccess access, LongSupplier nanoClock) {
         this.access = access;
         this.nanoClock = nanoClock;
-        this.lease = new Lease(lease.toNanos(), nanoClock.getAsLong());
+        this.lease = Lease.none(nanoClock.getAsLong());
+    }
+
+    /** Sets for how long after a lease the routes want to serve. It counts once the log has it. */
+    public void setRoutes(Routes routes) {
+        staleNanos = routes.longestStaleNanos();
     }
 
     /** Waits for the first lease. Returns whether there is one. */
@@ -70,18 +78,28 @@ public final class RaftCluster implements Cluster {
     }
 
     @Override
-    public boolean isLeased(long seenIndex) {
-        return lease.covers(nanoClock.getAsLong(), seenIndex);
+    public boolean mayServe(long seenIndex, long allowedNanos) {
+        return lease.covers(nanoClock.getAsLong(), seenIndex, allowedNanos);
+    }
+
+    @Override
+    public boolean isUpToDate() {
+        Lease held = lease;
+        long now = nanoClock.getAsLong();
+        return held.covers(now, appliedIndex, 0) && now - held.askedNanos() < MAX_LAG.toNanos();
     }
 
     @Override
     public long lostForNanos() {
-        return lease.lostForNanos(nanoClock.getAsLong());
+        Lease held = lease;
+        return held.index() == 0
+                ? Long.MAX_VALUE
+                : Math.max(0, nanoClock.getAsLong() - held.endNanos());
     }
 
     @Override
     public long appliedIndex() {
-        return lease.appliedIndex();
+        return appliedIndex;
     }
 
     @Override
@@ -110,10 +128,29 @@ public final class RaftCluster implements Cluster {
         access.sendToLeader(request, reply -> callback.accept(outcome(reply)));
     }
 
+    @Override
+    public void findPending(long index, Consumer<Outcome> callback) {
+        access.sendToLeader(
+                id -> new LeaseRequest.Pending(id, index),
+                reply -> callback.accept(outcome(reply)));
+    }
+
     /** Converts the leader's reply to a purge. */
     static Outcome outcome(Reply reply) {
         return switch (reply) {
-            case Reply.Purged(long index, boolean found) -> new Outcome.Done(index, found);
+            case Reply.Purged(long index, boolean found, var pending) ->
+                    pending.isEmpty()
+                            ? new Outcome.Done(index, found)
+                            : new Outcome.Pending(
+                                    index,
+                                    found,
+                                    pending.stream()
+                                            .map(each ->
+                                                    new PendingNode(
+                                                            each.node(),
+                                                            each.leaseMillis(),
+                                                            each.staleMillis()))
+                                            .toList());
             case Reply.Failed(ErrorCode code, String message) ->
                     new Outcome.Unknown(reason(code), message);
             default -> new Outcome.Unknown(Reason.TIMEOUT, "unexpected reply from the leader");
@@ -157,21 +194,16 @@ public final class RaftCluster implements Cluster {
 
     /** Called after an entry was applied. */
     void applied(long index) {
-        if (index > lease.appliedIndex()) {
-            lease.applied(index);
-            signalLease();
-        }
+        appliedIndex = Math.max(appliedIndex, index);
     }
 
-    /** Called with a lease that was requested at a time and requires an applied index. */
-    void granted(long askedNanos, long index) {
-        Check.invariant(askedNanos - nanoClock.getAsLong() <= 0, "lease from the future");
-        lease.granted(askedNanos, index);
-        signalLease();
+    long staleNanos() {
+        return staleNanos;
     }
 
-    private void signalLease() {
-        if (firstLease.getCount() > 0 && isLeased(appliedIndex())) {
+    void leaseChanged(Lease next) {
+        lease = next;
+        if (isLeased(appliedIndex)) {
             firstLease.countDown();
         }
     }

@@ -218,13 +218,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     private void lease(List<Metric> all) {
         long lost = cluster.lostForNanos();
-        all.add(
-                Metric.gauge(
-                        "lease",
-                        "held",
-                        "1 while the edge has a lease and serves cached responses without"
-                                + " revalidation.",
-                        lost == 0 ? 1 : 0));
+        all.add(Metric.gauge("lease", "held", "1 while the edge has a lease.", lost == 0 ? 1 : 0));
         Metric.Value since =
                 lost == Long.MAX_VALUE
                         ? new Metric.Unknown()
@@ -328,7 +322,7 @@ public final class NodeMetrics implements AutoCloseable {
                 counters.superseded);
         cache.counter(
                 "unleased",
-                "Requests that found an object but had to revalidate it without a lease.",
+                "Requests that found an object but had to fetch it again for lack of a lease.",
                 counters.unleased);
         cache.counter(
                 "served_unleased",

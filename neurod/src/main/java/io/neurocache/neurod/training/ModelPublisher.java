@@ -88,6 +88,7 @@ public final class ModelPublisher {
             }
             int status = put.getResponseCode();
             if (status != HttpURLConnection.HTTP_CREATED
+                    && status != HttpURLConnection.HTTP_ACCEPTED
                     && status != HttpURLConnection.HTTP_NO_CONTENT) {
                 throw new IOException("the edge did not store the model: HTTP status " + status);
             }

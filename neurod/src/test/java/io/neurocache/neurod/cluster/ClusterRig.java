@@ -7,7 +7,6 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,7 +36,6 @@ public final class ClusterRig {
      */
     public ClusterRig(
             int member,
-            Duration lease,
             MemoryStorage storage,
             String bootId,
             LongSupplier nanoClock,
@@ -52,7 +50,7 @@ public final class ClusterRig {
                         leader.accept(request, callback);
                     }
                 };
-        cluster = new RaftCluster(access, lease, nanoClock);
+        cluster = new RaftCluster(access, nanoClock);
         updates =
                 new CacheUpdates(
                         cluster,

@@ -58,7 +58,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         LoopEnvironment environment =
                 new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new SplittableRandom(1));
         FakeClusterAccess access = new FakeClusterAccess();
-        cluster = new RaftCluster(access, Duration.ofSeconds(1), environment::nanoTime);
+        cluster = new RaftCluster(access, environment::nanoTime);
         store =
                 ResponseStore.open(
                         SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES),

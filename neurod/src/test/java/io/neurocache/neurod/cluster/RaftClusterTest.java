@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.server.Lease;
+import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Cluster.Reason;
 import io.neurocache.edge.coherence.Purge;
@@ -22,7 +24,7 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 class RaftClusterTest {
-    private static final long LEASE = Duration.ofSeconds(1).toNanos();
+    private static final long LEASE = Duration.ofSeconds(10).toNanos();
 
     private final AtomicLong now = new AtomicLong(1_000);
     private final List<Request> requests = new ArrayList<>();
@@ -36,18 +38,35 @@ class RaftClusterTest {
                     inFlight.add(callback);
                 }
             };
-    private final RaftCluster cluster = new RaftCluster(access, Duration.ofNanos(LEASE), now::get);
+    private final RaftCluster cluster = new RaftCluster(access, now::get);
 
     @Test
-    void aLeaseStartsWithItsRequestAndRequiresTheAppliedIndex() {
-        assertFalse(cluster.isLeased(cluster.appliedIndex()));
-        long requestedNanos = now.getAndAdd(LEASE / 2);
-        cluster.granted(requestedNanos, 5);
-        assertFalse(cluster.isLeased(cluster.appliedIndex()), "index 5 is not applied yet");
+    void aLeaseRequiresItsIndexAndIsFollowedByTheShorterOfTwoTimes() {
+        assertFalse(cluster.mayServe(0, Long.MAX_VALUE));
+        assertEquals(Long.MAX_VALUE, cluster.lostForNanos());
+        cluster.leaseChanged(new Lease(now.get(), now.get() + LEASE, 100, 5));
+        assertFalse(cluster.mayServe(4, Long.MAX_VALUE), "looked up before index 5 was applied");
+        now.addAndGet(LEASE - 1);
+        assertTrue(cluster.isLeased(5));
+        assertEquals(0, cluster.lostForNanos());
+
+        now.addAndGet(51);
+        assertFalse(cluster.isLeased(5));
+        assertEquals(50, cluster.lostForNanos());
+        assertTrue(cluster.mayServe(5, 51));
+        assertFalse(cluster.mayServe(5, 50), "the route allows no more");
+        now.addAndGet(50);
+        assertFalse(cluster.mayServe(5, Long.MAX_VALUE), "the log allows no more");
+    }
+
+    @Test
+    void onlyARecentLeaseShowsThatTheNodeIsUpToDate() {
         cluster.applied(5);
-        assertTrue(cluster.isLeased(cluster.appliedIndex()));
-        now.addAndGet(LEASE / 2);
-        assertFalse(cluster.isLeased(cluster.appliedIndex()), "the lease started with the request");
+        cluster.leaseChanged(new Lease(now.get(), now.get() + LEASE, 0, 5));
+        assertTrue(cluster.isUpToDate());
+        now.addAndGet(Cluster.MAX_LAG.toNanos());
+        assertTrue(cluster.isLeased(5));
+        assertFalse(cluster.isUpToDate());
     }
 
     @Test
@@ -56,7 +75,7 @@ class RaftClusterTest {
         Purge purge = new Purge(Purge.Target.PREFIX, List.of("img/"), true);
         for (Reply reply :
                 List.of(
-                        new Reply.Purged(17, false),
+                        new Reply.Purged(17, false, List.of()),
                         new Reply.Failed(ErrorCode.NO_LEADER, "n"),
                         new Reply.Failed(ErrorCode.TIMEOUT, "n"),
                         new Reply.Failed(ErrorCode.OVERLOADED, "n"),
@@ -92,7 +111,7 @@ class RaftClusterTest {
             cluster.purgeAsync(Purge.key("k" + i));
         }
         assertEquals(256, inFlight.size());
-        inFlight.removeFirst().accept(new Reply.Purged(1, false));
+        inFlight.removeFirst().accept(new Reply.Purged(1, false, List.of()));
         cluster.purgeAsync(Purge.key("again"));
         assertEquals(256, inFlight.size());
     }

@@ -187,7 +187,7 @@ final class OriginsFileTest {
                 "{ pattern: '*', origin: 'http://a', connect-timeout: 0s }|must be between 1ms and"
                         + " 1h",
                 "{ pattern: '*', origin: 'http://a', when-partitioned: serve }|when-partitioned"
-                        + " \"serve\": must be revalidate, fail or serve-stale",
+                        + " \"serve\": must be fail or serve-stale",
                 "{ pattern: '*', origin: 'http://a', when-partitioned: }|must be a string, not"
                         + " an empty value",
                 "{ pattern: '*', origin: 'http://a', when-partitioned: [fail] }|must be a string,"

@@ -5,6 +5,7 @@ import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.CacheRig;
+import io.neurocache.cluster.server.MemoryLeaseStore;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.raft.ByteString;
@@ -104,6 +105,7 @@ final class CoreHosts implements Hosts, Application {
                             node,
                             kv,
                             edge,
+                            new MemoryLeaseStore(),
                             lease,
                             timeout,
                             Application.NAME,

@@ -50,7 +50,6 @@ final class EdgeProcess {
         clusterRig =
                 new ClusterRig(
                         id,
-                        lease,
                         slab.checkpoint(),
                         slab.bootId(),
                         () -> edges.hosts.nanoTime(id),

@@ -95,7 +95,7 @@ final class NodeLife implements Hosts, Edges {
         }
         life.await(
                 "purges are not acknowledged",
-                2 * REQUEST_SECONDS,
+                4 * REQUEST_SECONDS,
                 () -> purged.containsAll(members));
         for (int id : members) {
             long before = edges.counts.hits;

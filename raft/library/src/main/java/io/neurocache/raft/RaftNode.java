@@ -296,6 +296,16 @@ public final class RaftNode {
         return log.commitIndex();
     }
 
+    /**
+     * Commits the log up to an entry that an earlier process of this server has applied, if the log
+     * has it. Call it before the first step.
+     */
+    public void recallCommitted(long index, long term) {
+        if (index > log.commitIndex() && index <= log.lastIndex() && log.term(index) == term) {
+            log.commitTo(index);
+        }
+    }
+
     /** Returns the index of the last entry passed on in an {@link Effect.Apply}. */
     public long lastApplied() {
         return log.lastApplied();

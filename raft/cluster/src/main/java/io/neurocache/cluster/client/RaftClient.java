@@ -4,6 +4,7 @@ import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
@@ -115,7 +116,7 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /**
-     * Purges cached objects on every edge.
+     * Purges cached objects on every edge. The reply names those that it has not reached yet.
      *
      * @param names keys, a single prefix, or tags; empty for everything
      * @param isSoft whether the objects become stale instead of being removed
@@ -129,6 +130,11 @@ public final class RaftClient implements AutoCloseable {
             return purged;
         }
         throw requestExecutor.unexpected(reply);
+    }
+
+    /** States that a node is dead, so that no purge waits for it. */
+    public void fence(int member) throws IOException {
+        callWritten(new LeaseRequest.Fence(nextId(), member));
     }
 
     /** Drains a member's edge until {@link #undrain}. */

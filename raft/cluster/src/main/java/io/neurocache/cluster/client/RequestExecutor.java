@@ -3,6 +3,7 @@ package io.neurocache.cluster.client;
 import io.neurocache.cluster.client.RaftClientException.Reason;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
@@ -247,12 +248,13 @@ final class RequestExecutor implements AutoCloseable {
                 case KvRequest.Get _,
                         KvRequest.Scan _,
                         EdgeRequest.Entries _,
+                        LeaseRequest.Pending _,
                         ServerRequest.Status _,
                         ServerRequest.Members _,
                         ServerRequest.ReadSnapshot _ ->
                         true;
                 case Request.Write _,
-                        EdgeRequest.Lease _,
+                        LeaseRequest.Renew _,
                         MemberRequest.AddMember _,
                         MemberRequest.PromoteMember _,
                         MemberRequest.RemoveMember _,

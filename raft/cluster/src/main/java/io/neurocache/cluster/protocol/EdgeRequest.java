@@ -31,7 +31,6 @@ public sealed interface EdgeRequest extends Request {
                         "placed",
                         "removed",
                         "touched",
-                        "found",
                         "edge",
                         "fingerprints",
                         "draining",
@@ -52,7 +51,7 @@ public sealed interface EdgeRequest extends Request {
                 case "drain" -> new Drain(fields.id(), fields.member(), fields.bool("draining"));
                 case "prefetch" ->
                         new Prefetch(fields.id(), fields.names("keys"), fields.members());
-                case "lease" -> Lease.read(fields);
+
                 case "entries" -> Entries.read(fields);
                 default -> null;
             };
@@ -317,44 +316,6 @@ public sealed interface EdgeRequest extends Request {
             RequestText.begin(sink, "prefetch", id);
             RequestText.strings(sink.ascii(",\"keys\":"), keys);
             RequestText.numbers(sink, "members", members);
-            sink.write('}');
-        }
-    }
-
-    /**
-     * Requests a lease, the right to serve cached objects without revalidation; servers only. The
-     * leader handles it like a linearizable read.
-     *
-     * @param member the requesting member
-     * @param applied the log index that its edge has applied
-     * @param found the latest purges up to that index that covered an object on its edge
-     */
-    record Lease(long id, int member, long applied, List<Long> found) implements EdgeRequest {
-        /** The maximum number of purges in a request. */
-        public static final int MAX_FOUND = 1024;
-
-        /** Copies the list. */
-        public Lease {
-            found = List.copyOf(found);
-        }
-
-        static Lease read(RequestFields fields) throws WireException {
-            int member = fields.member();
-            long applied = fields.nonNegative("applied");
-            List<Long> found = fields.has("found") ? fields.numbers("found") : List.of();
-            if (found == null || found.size() > MAX_FOUND) {
-                throw fields.invalid(
-                        "\"found\" must be a list of at most " + MAX_FOUND + " integers");
-            }
-            return new Lease(fields.id(), member, applied, found);
-        }
-
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "lease", id);
-            RequestText.member(sink, member);
-            sink.ascii(",\"applied\":").number(applied);
-            RequestText.numbers(sink, "found", found);
             sink.write('}');
         }
     }

@@ -22,6 +22,7 @@ final class JacksonRequestParser {
                             Set.of("id", "op"),
                             KvRequest.Codec.FIELDS,
                             EdgeRequest.Codec.FIELDS,
+                            LeaseRequest.Codec.FIELDS,
                             MemberRequest.Codec.FIELDS,
                             ServerRequest.Codec.FIELDS)
                     .flatMap(Set::stream)
@@ -66,6 +67,9 @@ final class JacksonRequestParser {
         Request request = KvRequest.Codec.read(op, fields);
         if (request == null) {
             request = EdgeRequest.Codec.read(op, fields);
+        }
+        if (request == null) {
+            request = LeaseRequest.Codec.read(op, fields);
         }
         if (request == null) {
             request = MemberRequest.Codec.read(op, fields);

@@ -28,16 +28,30 @@ public sealed interface Reply {
     record Written(long index) implements Reply {}
 
     /**
-     * A purge is complete: no edge serves the purged objects any more.
+     * A purge is committed. Unless nodes are pending, no edge serves the purged objects any more.
      *
      * @param index the index of the purge in the log
      * @param found whether an edge held any of them; always true unless the purge was by key
+     * @param pending the nodes that may still serve them, ordered by id
      */
-    record Purged(long index, boolean found) implements Reply {}
+    record Purged(long index, boolean found, List<PendingNode> pending) implements Reply {
+        /** Copies the list. */
+        public Purged {
+            pending = List.copyOf(pending);
+        }
+    }
 
     /**
-     * The right to serve cached objects without revalidation for the lease time, which starts when
-     * the lease was requested.
+     * A node that has not acknowledged a purge.
+     *
+     * @param leaseMillis for how long it may still hold a lease
+     * @param staleMillis for how long after that it may serve responses of origins
+     */
+    record PendingNode(int node, long leaseMillis, long staleMillis) {}
+
+    /**
+     * The right to serve cached objects for the lease time, which starts when the lease was
+     * requested.
      *
      * @param index the index that the edge must have applied before the lease is valid
      */

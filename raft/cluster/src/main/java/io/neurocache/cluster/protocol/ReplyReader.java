@@ -56,7 +56,10 @@ public final class ReplyReader {
             Set.of("key", "size", "hash", "expires", "count", "used", "put", "edges", "index");
     private static final Set<String> PEER_FIELDS = Set.of("id", "match", "rtt_us");
 
+    private static final Set<String> PENDING_FIELDS = Set.of("node", "lease_ms", "stale_ms");
+
     private final Fields fields = new Fields();
+    private List<Reply.PendingNode> pending = List.of();
     private @Nullable Fields error;
     private @Nullable List<Reply.Item> items;
     private @Nullable List<CacheEntry> entries;
@@ -95,6 +98,8 @@ public final class ReplyReader {
                 entries = entries(parser);
             } else if (name.equals("members") && token == JsonToken.START_ARRAY) {
                 members = members(parser);
+            } else if (name.equals("pending") && token == JsonToken.START_ARRAY) {
+                pending = pending(parser);
             } else if (name.equals("status") && token == JsonToken.START_OBJECT) {
                 status = status(parser);
             } else {
@@ -139,7 +144,7 @@ public final class ReplyReader {
         }
         if (fields.has("found")) {
             boolean found = Boolean.TRUE.equals(fields.bool("found"));
-            return new Reply.Purged(number(fields, "index"), found);
+            return new Reply.Purged(number(fields, "index"), found, pending);
         }
         if (fields.has("lease")) {
             return new Reply.Leased(number(fields, "lease"));
@@ -222,6 +227,20 @@ public final class ReplyReader {
                             Boolean.TRUE.equals(member.bool("draining"))));
         }
         return endOfArray(parser, members);
+    }
+
+    private static List<Reply.PendingNode> pending(JsonParser parser) throws IOException {
+        List<Reply.PendingNode> nodes = new ArrayList<>();
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
+            Fields node = new Fields();
+            node.read(parser, PENDING_FIELDS);
+            nodes.add(
+                    new Reply.PendingNode(
+                            int32(node, "node"),
+                            number(node, "lease_ms"),
+                            number(node, "stale_ms")));
+        }
+        return endOfArray(parser, nodes);
     }
 
     private static <T> List<T> endOfArray(JsonParser parser, List<T> read) throws IOException {

@@ -20,12 +20,7 @@ public final class ReplyWriter {
         switch (reply) {
             case Reply.Done() -> ok(sink, id);
             case Reply.Written(long index) -> ok(sink, id).ascii(",\"index\":").number(index);
-            case Reply.Purged(long index, boolean found) ->
-                    ok(sink, id)
-                            .ascii(",\"index\":")
-                            .number(index)
-                            .ascii(",\"found\":")
-                            .ascii(found ? "true" : "false");
+            case Reply.Purged result -> purged(ok(sink, id), result);
             case Reply.Leased(long index) -> ok(sink, id).ascii(",\"lease\":").number(index);
             case Reply.Entries result -> entries(ok(sink, id), result);
             case Reply.Found found -> {
@@ -64,6 +59,19 @@ public final class ReplyWriter {
 
     private static ByteSink ok(ByteSink sink, long id) {
         return sink.ascii("{\"id\":").number(id).ascii(",\"ok\":true");
+    }
+
+    private static void purged(ByteSink sink, Reply.Purged reply) {
+        sink.ascii(",\"index\":").number(reply.index());
+        sink.ascii(",\"found\":").ascii(reply.found() ? "true" : "false");
+        String before = ",\"pending\":[";
+        for (Reply.PendingNode each : reply.pending()) {
+            sink.ascii(before).ascii("{\"node\":").number(each.node());
+            sink.ascii(",\"lease_ms\":").number(each.leaseMillis());
+            sink.ascii(",\"stale_ms\":").number(each.staleMillis()).write('}');
+            before = ",";
+        }
+        sink.ascii(reply.pending().isEmpty() ? "" : "]");
     }
 
     private static void scanned(ByteSink sink, Reply.Scanned scanned) {

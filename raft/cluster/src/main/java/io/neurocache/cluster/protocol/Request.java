@@ -9,7 +9,8 @@ import io.neurocache.raft.wire.ByteSink;
  * <p>Each operation is a record that reads and writes its own fields. {@link RequestReader} has
  * checked keys and values against {@link Limits}. Immutable; safe from any thread.
  */
-public sealed interface Request permits KvRequest, EdgeRequest, MemberRequest, ServerRequest {
+public sealed interface Request
+        permits KvRequest, EdgeRequest, LeaseRequest, MemberRequest, ServerRequest {
     /** Returns the id that the client chose. */
     long id();
 

@@ -1,20 +1,17 @@
 package io.neurocache.cluster.server;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.KvStateMachine;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +21,17 @@ import org.jspecify.annotations.Nullable;
  * grants the leases of all members (docs/internals/decisions/0009). Event loop only.
  */
 final class CacheCoordinator {
+    static final Reply NO_MEMBER =
+            new Reply.Failed(ErrorCode.UNAUTHORIZED, "leases are granted to members only");
+    private static final Reply BEHIND =
+            new Reply.Failed(ErrorCode.NOT_FOUND, "the member has to catch up with the log first");
+
     private final RaftNode node;
     private final @Nullable CacheListener cache;
-    private final long leaseNanos;
-    private final PendingPurges pendingPurges;
-    private final LeaseRenewer leaseRenewer;
+    private final LeaseTable leases = new LeaseTable();
+    private final PendingPurges pendingPurges = new PendingPurges(leases);
+    private final @Nullable LeaseRenewer leaseRenewer;
     private final LeaderRequests leaderRequests;
-
-    /** From the last applied membership change, or from the snapshot before it. */
-    private Configuration configuration;
 
     /**
      * Creates a coordinator.
@@ -44,15 +43,17 @@ final class CacheCoordinator {
             Duration lease,
             RaftNode node,
             @Nullable CacheListener cache,
+            LeaseStore store,
             LeaderRequests.Transport transport,
             long nowNanos) {
         this.node = node;
         this.cache = cache;
-        this.leaseNanos = lease.toNanos();
-        this.pendingPurges = new PendingPurges(leaseNanos, nowNanos);
-        this.leaseRenewer = new LeaseRenewer(node.id(), leaseNanos, nowNanos);
         this.leaderRequests = new LeaderRequests(transport, firstId(nowNanos));
-        this.configuration = node.appliedSnapshot().configuration();
+        this.leaseRenewer =
+                cache == null
+                        ? null
+                        : new LeaseRenewer(
+                                node, cache, leaderRequests, store, lease.toNanos(), nowNanos);
     }
 
     /**
@@ -69,9 +70,11 @@ final class CacheCoordinator {
 
     // ---- The local cache.
 
-    /** Reports a new state machine to the cache. */
-    void setStateMachine(KvStateMachine kv) {
-        if (cache != null) {
+    /** Takes over a new state machine: at the start, and after a leader's snapshot was loaded. */
+    void setStateMachine(KvStateMachine kv, long nowNanos) {
+        holdersChanged(kv, nowNanos);
+        if (cache != null && leaseRenewer != null) {
+            leaseRenewer.restored();
             cache.restored(kv.appliedIndex(), kv.purges());
             edgesChanged(kv);
         }
@@ -85,17 +88,6 @@ final class CacheCoordinator {
                             .filter(edge -> node.configuration().contains(edge.member()))
                             .toList());
         }
-    }
-
-    /**
-     * Like {@link #setStateMachine}, after a leader's snapshot was loaded, which may have skipped
-     * membership changes.
-     */
-    void restored(SnapshotMeta snapshot, KvStateMachine kv, long nowNanos) {
-        configuration = snapshot.configuration();
-        pendingPurges.leases().skipped(nowNanos);
-        leaseRenewer.restored();
-        setStateMachine(kv);
     }
 
     /** Asks the cache to prefetch objects, if the request includes this server. */
@@ -127,26 +119,20 @@ final class CacheCoordinator {
         leaderRequests.handleReply(reply);
     }
 
-    /** Requests a new lease if it is due. Called at the end of each event loop iteration. */
+    /** Keeps the lease. Called at the end of each event loop iteration. */
     void renewLease(KvStateMachine kv, long nowNanos) {
-        CacheListener listener = cache;
-        if (listener == null || !leaseRenewer.isDue(nowNanos)) {
-            return;
+        if (leaseRenewer != null) {
+            leaseRenewer.run(kv, nowNanos);
         }
-        EdgeRequest.Lease request = leaseRenewer.nextRequest(0, kv.appliedIndex(), nowNanos);
-        leaderRequests.send(
-                id ->
-                        new EdgeRequest.Lease(
-                                id, request.member(), request.applied(), request.found()),
-                false,
-                nowNanos + leaseNanos,
-                nowNanos,
-                reply -> {
-                    if (reply instanceof Reply.Leased(long index)) {
-                        leaseRenewer.confirmed(request);
-                        listener.granted(nowNanos, index);
-                    }
-                });
+    }
+
+    /** See {@link LeaseRenewer#returnLease}. */
+    void returnLease(Runnable callback) {
+        if (leaseRenewer == null) {
+            callback.run();
+        } else {
+            leaseRenewer.returnLease(callback);
+        }
     }
 
     // ---- All members, while this server leads.
@@ -162,25 +148,39 @@ final class CacheCoordinator {
             @Nullable PendingRequest pendingRequest,
             long nowNanos) {
         boolean isFound = purge.target() != EdgeRequest.Purge.Target.KEYS;
-        if (cache != null) {
+        if (cache != null && leaseRenewer != null) {
             isFound |= cache.purged(new KvPurge(entry.index(), purge));
             leaseRenewer.purged(entry.index(), isFound);
         }
-        if (pendingRequest != null) {
+        if (pendingRequest != null && isLeading()) {
             pendingPurges.add(entry.index(), pendingRequest, isFound, nowNanos);
+        } else if (pendingRequest != null) {
+            pendingRequest.reply(PendingPurges.NOT_CONFIRMED);
         }
+    }
+
+    /** Handles an applied change of the nodes that may hold leases. */
+    void holdersChanged(KvStateMachine kv, long nowNanos) {
+        leases.update(kv.leaseHolders(), nowNanos);
+    }
+
+    /**
+     * Returns whether to accept a registration. A node that is no member can only remove its own.
+     */
+    boolean mayRegister(LeaseRequest.Register request) {
+        return request.isRemoval() || node.configuration().contains(request.member());
     }
 
     /**
      * Records a member's lease request. Call it before the request is treated as a linearizable
      * read. Returns the reply if the request is rejected, else null.
      */
-    @Nullable Reply handleLease(EdgeRequest.Lease request, long nowNanos) {
+    @Nullable Reply handleLease(LeaseRequest.Renew request, long nowNanos) {
         if (!isLeading()) {
             return null;
         }
-        if (!isMember(request.member())) {
-            return new Reply.Failed(ErrorCode.UNAUTHORIZED, "leases are granted to members only");
+        if (!node.configuration().contains(request.member())) {
+            return NO_MEMBER;
         }
         // Members apply only committed entries, and a leader has all of those. If such an index
         // were recorded, no later purge would wait for the member.
@@ -192,22 +192,26 @@ final class CacheCoordinator {
                             + ", but the log ends at "
                             + node.lastIndex());
         }
-        pendingPurges.leaseRequested(request, nowNanos);
-        return null;
+        boolean isAccepted = leases.renew(request, node.commitIndex(), nowNanos);
+        pendingPurges.found(request.found());
+        pendingPurges.complete(nowNanos);
+        return isAccepted ? null : BEHIND;
     }
 
-    /**
-     * Returns whether a server may get leases: it must be a member in a committed configuration. If
-     * the entry that added it were lost, the next leader would not know it and would not wait for
-     * its lease.
-     */
-    private boolean isMember(int id) {
-        return node.configuration().contains(id)
-                && node.appliedSnapshot().configuration().contains(id);
+    /** Replies to a lease request whose read index has been applied. */
+    Reply grant(LeaseRequest.Renew request, long readIndex) {
+        return leases.isRegistered(request) ? new Reply.Leased(readIndex) : BEHIND;
+    }
+
+    /** Replies to a question about a purge whose read index has been applied. */
+    Reply pending(long index, long readIndex, long nowNanos) {
+        return index > readIndex
+                ? new Reply.Failed(ErrorCode.NOT_FOUND, "the log has no entry " + index)
+                : new Reply.Purged(index, false, leases.pending(index, nowNanos));
     }
 
     void becameLeader(long nowNanos) {
-        pendingPurges.leases().elected(node.configuration().all(), nowNanos);
+        leases.elected(nowNanos);
     }
 
     void steppedDown() {
@@ -215,24 +219,17 @@ final class CacheCoordinator {
     }
 
     void leaderChanged(long nowNanos) {
-        leaseRenewer.leaderChanged();
+        if (leaseRenewer != null) {
+            leaseRenewer.leaderChanged();
+        }
         leaderRequests.leaderChanged(nowNanos);
     }
 
-    /**
-     * Handles an applied membership change: removed members get no more leases. This happens when
-     * changes are applied, not when they are appended, because the core reports only the last of
-     * several appended at once, so a member that was added and removed between them would be
-     * missed. Changes are applied one by one, and before any later purge.
-     */
-    void membersApplied(Configuration next, long nowNanos) {
-        SortedSet<Integer> removed = new TreeSet<>(configuration.all());
-        removed.removeAll(next.all());
-        removed.forEach(member -> pendingPurges.leases().left(member, nowNanos));
-        configuration = next;
-    }
-
-    void tick(long nowNanos) {
+    /** Handles what is due; as the leader, it may propose entries to the log. */
+    void tick(long nowNanos, Consumer<LeaseRequest.Register> log) {
+        if (isLeading()) {
+            leases.countDown(nowNanos, log);
+        }
         pendingPurges.complete(nowNanos);
         leaderRequests.tick(nowNanos);
     }

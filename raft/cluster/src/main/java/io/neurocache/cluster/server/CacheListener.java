@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The local cache of a server. It receives purges in log order, and the leases that allow it to
- * serve without revalidation (docs/internals/decisions/0009).
+ * serve (docs/internals/decisions/0009).
  *
  * <p>Called on the server's event loop, so it must return at once. The first calls are {@link
  * #opened} and {@link #restored}, before the server listens.
@@ -46,11 +46,9 @@ public interface CacheListener {
     /** Called when the log has been applied up to this index, after the purges in it. */
     void applied(long index);
 
-    /**
-     * Called when the leader has granted a lease.
-     *
-     * @param requestedNanos {@link System#nanoTime} before the lease was requested
-     * @param index the index that must be applied before the lease is valid
-     */
-    void granted(long requestedNanos, long index);
+    /** Returns for how long the cache wants to serve responses of origins after a lease. */
+    long staleNanos();
+
+    /** Replaces the lease: it was renewed, shortened, or taken over from the last process. */
+    void leaseChanged(Lease lease);
 }

@@ -18,11 +18,13 @@ import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -43,6 +45,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     private final ClusterServerConfig config;
     private final ReplicatedState state;
     private final RaftServer raft;
+    private final LeaseStore leaseStore;
     private volatile @Nullable RequestHandler handler;
 
     /** Creates a server without starting it. */
@@ -50,10 +53,20 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         this(
                 config,
                 Environment.real(),
-                new StateMachineFiles(config.server().directory().resolve("state")));
+                new StateMachineFiles(config.server().directory().resolve("state")),
+                new LeaseFile(
+                        config.server().directory().resolve("lease"),
+                        LeaseFile.BOOT_ID,
+                        InstantSource.system(),
+                        System::nanoTime));
     }
 
-    ClusterServer(ClusterServerConfig config, Environment environment, StateMachineFiles files) {
+    ClusterServer(
+            ClusterServerConfig config,
+            Environment environment,
+            StateMachineFiles files,
+            LeaseStore leaseStore) {
+        this.leaseStore = leaseStore;
         this.config = config;
         this.state = new ReplicatedState(files);
         this.raft = new RaftServer(config.server(), environment, state);
@@ -70,7 +83,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public void start(ClusterListener listener, @Nullable CacheListener cache) throws IOException {
         raft.start(driver -> {
-            RequestHandler created = new RequestHandler(config, driver, state, cache);
+            RequestHandler created = new RequestHandler(config, driver, state, cache, leaseStore);
             handler = created;
             return new RaftEventDispatcher(created, listener);
         });
@@ -99,6 +112,20 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         if (!isQueued) {
             callback.accept(NOT_RUNNING);
         }
+    }
+
+    /**
+     * Ends the edge's lease and tells the leader, so that no purge waits for this node. Without a
+     * leader the lease is kept for the next process.
+     *
+     * @return completes when that is done, which may be never
+     */
+    public CompletableFuture<Void> returnLease() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (!execute(running -> running.caches().returnLease(() -> done.complete(null)))) {
+            done.complete(null);
+        }
+        return done;
     }
 
     @Override

@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param version the program version, shown in the status
  * @param requestTimeout the time after which a waiting client gets Timeout. It grows with the
  *     election timeout
- * @param lease how long an edge may serve without revalidation after requesting a lease, measured
- *     by its own clock
+ * @param lease how long an edge may serve everything in its cache after requesting a lease,
+ *     measured by its own clock
  * @param maxRequests the maximum number of requests in flight for all clients together; more are
  *     rejected
  */
@@ -24,7 +24,7 @@ public record ClusterServerConfig(
         int maxRequests) {
 
     /** The default lease time. */
-    public static final Duration LEASE = Duration.ofSeconds(1);
+    public static final Duration LEASE = Duration.ofSeconds(10);
 
     private static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final int DEFAULT_MAX_REQUESTS = 1 << 16;
@@ -36,7 +36,7 @@ public record ClusterServerConfig(
         Check.argument(maxRequests >= 1, "maxRequests must be at least 1");
     }
 
-    /** Returns the defaults: 5 s request timeout, 1 s leases. */
+    /** Returns the defaults: 5 s request timeout, 10 s leases. */
     public static ClusterServerConfig of(RaftServerConfig server, String version) {
         return new ClusterServerConfig(
                 server, version, DEFAULT_REQUEST_TIMEOUT, LEASE, DEFAULT_MAX_REQUESTS);

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -49,6 +50,9 @@ final class LeaderRequests {
     private final Map<Long, Call> inFlight = new LinkedHashMap<>();
     private long bytesInFlight;
     private long nextId;
+
+    /** Gets the requests that are not retryable while no leader is known. */
+    private int guess = HardState.NONE;
 
     /** Delivers requests to servers. */
     interface Transport {
@@ -133,6 +137,12 @@ final class LeaderRequests {
         }
     }
 
+    /** Takes the next of the voters for the leader, while none is known. */
+    void guessLeader(SortedSet<Integer> voters) {
+        SortedSet<Integer> later = voters.tailSet(guess + 1);
+        guess = voters.isEmpty() ? HardState.NONE : (later.isEmpty() ? voters : later).first();
+    }
+
     private static Reply.Failed failed(ErrorCode code, String message) {
         return new Reply.Failed(code, message);
     }
@@ -144,7 +154,8 @@ final class LeaderRequests {
     }
 
     private void send(Call call, long nowNanos) {
-        int leader = transport.leader();
+        int known = transport.leader();
+        int leader = known == HardState.NONE && !call.isRetryable ? guess : known;
         call.sentNanos = nowNanos;
         call.sentTo = leader;
         if (leader != HardState.NONE) {

@@ -1,65 +1,270 @@
 package io.neurocache.cluster.server;
 
-import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseHolder;
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.wire.ErrorCode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to renew the lease of this server's edge: after a quarter of the lease time, and at
- * once after a purge was applied, because the request also confirms the purge. Event loop only.
+ * Keeps the lease of this server's edge (docs/internals/decisions/0009). Each process registers as
+ * a {@link LeaseHolder} first. Then it renews every second, and at once after a purge was applied,
+ * because the request also acknowledges the purge.
+ *
+ * <p>The edge never has more than the leader assumes, also after a restart: the lease is shortened
+ * and saved <em>before</em> a request says so. Event loop only.
  */
 final class LeaseRenewer {
-    private static final int RENEWALS_PER_LEASE = 4;
+    private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
+    private static final int MIN_RENEWALS_PER_LEASE = 4;
+    private static final long REGISTER_TIMEOUT_NANOS = 3_000_000_000L;
 
-    private final int member;
-    private final long intervalNanos;
+    /** The leader waits longer by 1/50, twice the 1 % by which two clocks may differ. */
+    private static final int DRIFT_PARTS = 50;
+
+    /** The maximum number of grants that wait for the log. The oldest is dropped. */
+    private static final int MAX_WAITING = 16;
+
+    private final RaftNode node;
+    private final CacheListener cache;
+    private final LeaderRequests requests;
+    private final LeaseStore store;
+    private final long leaseNanos;
 
     /** Purges that covered a stored object here and have not been reported to the leader yet. */
     private final List<Long> found = new ArrayList<>();
 
+    private final Deque<Lease> waiting = new ArrayDeque<>();
+    private Lease lease;
+
+    /** The index of this process's holder; 0 if it has none. */
+    private long own;
+
+    /** The time after a lease that {@link #own} was registered with. */
+    private long ownStaleNanos;
+
+    /** The index of this node's holder in the applied log; 0 if it has none. */
+    private long logged;
+
+    /** The only registration whose reply counts; null if none is in flight. */
+    private LeaseRequest.@Nullable Register registering;
+
+    /** Whether the leader has said that this node is no member. */
+    private boolean isRemoved;
+
+    /** Runs when the lease has been returned; null unless the node stops. */
+    private @Nullable Runnable whenReturned;
+
     private long requestedNanos;
     private boolean isDue = true;
 
-    LeaseRenewer(int member, long leaseNanos, long nowNanos) {
-        this.member = member;
-        this.intervalNanos = leaseNanos / RENEWALS_PER_LEASE;
-        this.requestedNanos = nowNanos;
+    /** Resumes the lease of the last process, as one that has ended. */
+    LeaseRenewer(
+            RaftNode node,
+            CacheListener cache,
+            LeaderRequests requests,
+            LeaseStore store,
+            long leaseNanos,
+            long nowNanos) {
+        this.node = node;
+        this.cache = cache;
+        this.requests = requests;
+        this.store = store;
+        this.leaseNanos = leaseNanos;
+        this.lease = Lease.none(nowNanos);
+        LeaseStore.Saved saved = store.load();
+        if (saved != null) {
+            // The purges that it has acknowledged must be applied again, even without a leader.
+            node.recallCommitted(saved.index(), saved.term());
+            lease =
+                    new Lease(nowNanos, saved.endNanos(), saved.staleNanos(), saved.index())
+                            .atMost(nowNanos, Long.MAX_VALUE);
+            cache.leaseChanged(lease);
+        }
     }
 
     /** Records an applied purge. */
     void purged(long index, boolean isFound) {
         isDue = true;
         if (isFound) {
-            if (found.size() == EdgeRequest.Lease.MAX_FOUND) {
+            if (found.size() == LeaseRequest.Renew.MAX_FOUND) {
                 found.removeFirst();
             }
             found.add(index);
         }
     }
 
-    /** Renews at once after a snapshot: the leader waits for the purges in it to be confirmed. */
+    /** Renews at once after a snapshot: the leader waits for the purges in it. */
     void restored() {
         isDue = true;
     }
 
-    /** Renews at once, as a new leader does not know this server's applied index. */
+    /** Asks a new leader at once, as it does not know this server's applied index. */
     void leaderChanged() {
         isDue = true;
+        registering = null;
     }
 
-    boolean isDue(long nowNanos) {
-        return isDue || nowNanos - requestedNanos >= intervalNanos;
+    /**
+     * Ends the lease for good and tells the leader, then runs the callback. Without a leader the
+     * lease is kept, so that the next process can serve.
+     */
+    void returnLease(Runnable callback) {
+        if (node.leader() == HardState.NONE) {
+            callback.run();
+        } else {
+            whenReturned = callback;
+            isDue = true;
+        }
     }
 
-    /** Returns the request to send now. */
-    EdgeRequest.Lease nextRequest(long id, long appliedIndex, long nowNanos) {
+    /** Follows the log and sends what is due. Called at the end of each event loop iteration. */
+    void run(KvStateMachine kv, long nowNanos) {
+        follow(kv, nowNanos);
+        long interval = Math.min(MAX_INTERVAL_NANOS, leaseNanos / MIN_RENEWALS_PER_LEASE);
+        if (registering != null || (!isDue && nowNanos - requestedNanos < interval)) {
+            return;
+        }
         isDue = false;
         requestedNanos = nowNanos;
-        return new EdgeRequest.Lease(id, member, appliedIndex, found);
+        long staleNanos = cache.staleNanos();
+        boolean hasLeader = node.leader() != HardState.NONE;
+        if (whenReturned != null || isRemoved) {
+            register(kv, 0, 0, nowNanos);
+        } else if (hasLeader && (own == 0 || staleNanos != ownStaleNanos)) {
+            register(kv, leaseNanos, staleNanos, nowNanos);
+        } else if (own != 0) {
+            if (!hasLeader) {
+                // A node that was removed hears from no leader, and has to find out by asking.
+                requests.guessLeader(node.configuration().voters());
+            }
+            renew(kv, nowNanos);
+        }
     }
 
-    /** Drops the purges that the leader now knows of. */
-    void confirmed(EdgeRequest.Lease request) {
-        found.removeIf(index -> index <= request.applied());
+    private void follow(KvStateMachine kv, long nowNanos) {
+        long applied = kv.appliedIndex();
+        LeaseHolder holder = kv.leaseHolder(node.id());
+        long index = holder == null ? 0 : holder.index();
+        if (own != 0 && own <= applied && own != index) {
+            own = 0;
+            waiting.clear();
+        }
+        isDue |= own == 0 && logged != index;
+        logged = index;
+        while (!waiting.isEmpty() && waiting.getFirst().index() <= applied) {
+            Lease granted = waiting.removeFirst();
+            if (granted.endNanos() - lease.endNanos() > 0) {
+                hold(granted, kv);
+            }
+        }
+        if (holder == null && lease.index() <= applied) {
+            // It was fenced although it runs, and no purge waits for it.
+            hold(lease.atMost(nowNanos, 0), kv);
+        }
+    }
+
+    private void hold(Lease next, KvStateMachine kv) {
+        if (!next.equals(lease)) {
+            lease = next;
+            cache.leaseChanged(next);
+            save(kv);
+        }
+    }
+
+    private void save(KvStateMachine kv) {
+        long index = Math.max(kv.appliedIndex(), lease.index());
+        store.save(
+                new LeaseStore.Saved(
+                        lease.endNanos(), lease.staleNanos(), index, kv.appliedTerm()));
+    }
+
+    private void register(KvStateMachine kv, long length, long staleNanos, long nowNanos) {
+        LeaseRequest.Register request =
+                new LeaseRequest.Register(
+                        0, node.id(), Math.max(own, logged), padded(length), padded(staleNanos));
+
+        own = 0;
+        waiting.clear();
+        hold(lease.atMost(nowNanos + length, staleNanos), kv);
+        registering = request;
+        requests.send(
+                id ->
+                        new LeaseRequest.Register(
+                                id,
+                                request.member(),
+                                request.holder(),
+                                request.leaseMillis(),
+                                request.staleMillis()),
+                false,
+                nowNanos + REGISTER_TIMEOUT_NANOS,
+                nowNanos,
+                reply -> registered(request, staleNanos, reply));
+    }
+
+    private static long padded(long nanos) {
+        return Math.ceilDiv(nanos + nanos / DRIFT_PARTS, 1_000_000);
+    }
+
+    // Equal requests may be in flight, and only the last one counts.
+    @SuppressWarnings("ReferenceEquality")
+    private void registered(LeaseRequest.Register request, long staleNanos, Reply reply) {
+        if (registering != request) {
+            return;
+        }
+        registering = null;
+        if (reply instanceof Reply.Written || has(reply, ErrorCode.NOT_FOUND)) {
+            isRemoved = false;
+        } else {
+            requests.guessLeader(node.configuration().voters());
+        }
+        if (reply instanceof Reply.Written(long index)) {
+            isDue = !request.isRemoval();
+            own = request.isRemoval() ? 0 : index;
+            ownStaleNanos = staleNanos;
+            if (request.isRemoval() && whenReturned != null) {
+                whenReturned.run();
+            }
+        }
+    }
+
+    private void renew(KvStateMachine kv, long nowNanos) {
+        long holder = own;
+        long applied = kv.appliedIndex();
+        save(kv);
+        requests.send(
+                id -> new LeaseRequest.Renew(id, node.id(), holder, applied, found),
+                false,
+                nowNanos + leaseNanos,
+                nowNanos,
+                reply -> {
+                    if (holder == own) {
+                        renewed(reply, applied, nowNanos);
+                    }
+                });
+    }
+
+    private void renewed(Reply reply, long applied, long askedNanos) {
+        if (reply instanceof Reply.Leased(long index)) {
+            found.removeIf(purge -> purge <= applied);
+            if (waiting.size() == MAX_WAITING) {
+                waiting.removeFirst();
+            }
+            waiting.addLast(new Lease(askedNanos, askedNanos + leaseNanos, ownStaleNanos, index));
+        } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
+            isRemoved = true;
+            isDue = true;
+        }
+    }
+
+    private static boolean has(Reply reply, ErrorCode code) {
+        return reply instanceof Reply.Failed failed && failed.code() == code;
     }
 }

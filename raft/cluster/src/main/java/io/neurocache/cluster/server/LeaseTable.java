@@ -1,146 +1,163 @@
 package io.neurocache.cluster.server;
 
-import io.neurocache.base.Check;
+import io.neurocache.cluster.protocol.LeaseHolder;
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.Reply;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
- * The leader's table of cache leases. It knows which members may serve from their caches without
- * revalidation, until when, and which purges still wait for members
- * (docs/internals/decisions/0009).
+ * For each {@link LeaseHolder} in the log: until when it may serve from its cache, and which purges
+ * it has acknowledged (docs/internals/decisions/0009). No state is kept for a purge.
  *
- * <p>The leader counts a member's lease from the moment when the request <em>arrived</em>, whether
- * or not it is granted. That is later than the moment from which the member counts. A purge waits
- * for the leases that started before it. Later leases name the index of the purge, so a member can
- * use one only after it has applied the purge.
+ * <p>The leader counts a lease from the moment when the request <em>arrived</em>, which is later
+ * than the moment from which the holder counts. When a lease has ended, it writes the time that is
+ * left to the log, so that an election or a restart does not start that time again.
  *
- * <p>Every server keeps a table from its start on, because it may be elected. All times come from
- * one monotonic clock of the caller, in nanoseconds. Confined to one thread.
+ * <p>Every server keeps a table, because it may be elected. Event loop only.
  */
-public final class LeaseTable {
-    /**
-     * The leader waits longer than a lease by 1/50, twice the 1 % by which two clocks may differ.
-     */
-    private static final int DRIFT_PARTS = 50;
+final class LeaseTable {
+    private static final long MILLI = 1_000_000;
 
-    private final long timeoutNanos;
+    /** How often the time that is left is written. A restart of the leader adds at most this. */
+    private static final long COUNTDOWN_NANOS = 60_000 * MILLI;
 
-    /** By member: the end of the last lease that it may hold. */
-    private final Map<Integer, Long> heldUntil = new HashMap<>();
+    private static final long RETRY_NANOS = 2_000 * MILLI;
 
-    /** By member: the index up to which it reported to have applied the log. */
-    private final Map<Integer, Long> applied = new HashMap<>();
+    private Map<Integer, Holder> holders = new TreeMap<>();
 
-    private final Map<Long, Wait> waits = new LinkedHashMap<>();
+    private static final class Holder {
+        final LeaseHolder logged;
 
-    /** Until this time, members that this server does not know may hold a lease. */
-    private long unknownHoldersUntil;
+        /** The end of the last lease that it may hold. */
+        long endNanos;
 
-    /** The members that a purge waits for, and until when at most. */
-    private record Wait(Map<Integer, Long> heldUntil, long unknownHoldersUntil) {
-        boolean isOver(long now) {
-            return unknownHoldersUntil - now <= 0
-                    && heldUntil.values().stream().allMatch(until -> until - now <= 0);
+        long acknowledged;
+
+        /** What it must acknowledge before it gets another lease. */
+        long required;
+
+        /** Whether a purge has waited for it in vain since it last made progress. */
+        boolean isOverdue;
+
+        /** Whether this leader has proposed that its lease has ended. */
+        boolean isEnding;
+
+        long proposedNanos;
+
+        Holder(LeaseHolder logged, long nowNanos) {
+            this.logged = logged;
+            hold(nowNanos);
+        }
+
+        void hold(long nowNanos) {
+            endNanos = nowNanos + logged.leaseMillis() * MILLI;
+        }
+
+        long millisLeft(long nowNanos, long afterEndMillis) {
+            return Math.max(0, Math.ceilDiv(endNanos - nowNanos, MILLI) + afterEndMillis);
+        }
+    }
+
+    /** Takes the holders from the state machine, after they may have changed. */
+    void update(List<LeaseHolder> logged, long nowNanos) {
+        Map<Integer, Holder> before = holders;
+        holders = new TreeMap<>();
+        for (LeaseHolder each : logged) {
+            Holder old = before.get(each.member());
+            Holder next = old != null && old.logged.equals(each) ? old : new Holder(each, nowNanos);
+            next.acknowledged = old == null ? 0 : old.acknowledged;
+            holders.put(each.member(), next);
+        }
+    }
+
+    /** Records that this server was elected. Earlier leaders granted leases before this moment. */
+    void elected(long nowNanos) {
+        for (Holder each : holders.values()) {
+            if (each.logged.leaseMillis() > 0) {
+                each.hold(nowNanos);
+            }
+            each.isEnding = false;
+            each.isOverdue = false;
         }
     }
 
     /**
-     * Creates the table of a server that starts and does not know about earlier leases.
+     * Records a request as the leader. Returns false if it must be rejected.
      *
-     * @param leaseNanos the length of a lease on the holder's clock
+     * <p>A holder gets no lease before it has applied what its last one needed. Otherwise one that
+     * asks but cannot apply would delay a purge forever.
      */
-    public LeaseTable(long leaseNanos, long nowNanos) {
-        Check.argument(
-                leaseNanos >= DRIFT_PARTS, "a lease must last at least 50 ns, not", leaseNanos);
-        this.timeoutNanos = leaseNanos + leaseNanos / DRIFT_PARTS;
-        this.unknownHoldersUntil = nowNanos + timeoutNanos;
+    boolean renew(LeaseRequest.Renew request, long commitIndex, long nowNanos) {
+        Holder holder = holders.get(request.member());
+        if (holder == null || holder.logged.index() != request.holder()) {
+            // This server may not have applied it yet. See isRegistered.
+            return true;
+        }
+        if (request.applied() > holder.acknowledged) {
+            holder.acknowledged = request.applied();
+            holder.isOverdue = false;
+        }
+        if (holder.isEnding || request.applied() < holder.required) {
+            return false;
+        }
+        holder.required = commitIndex;
+        holder.hold(nowNanos);
+        return true;
     }
 
-    /**
-     * Records that a snapshot was installed. Members may have joined and left in the entries that
-     * it replaced.
-     */
-    public void skipped(long nowNanos) {
-        unknownHoldersUntil = nowNanos + timeoutNanos;
+    /** Returns whether a request may be granted, once its read index has been applied. */
+    boolean isRegistered(LeaseRequest.Renew request) {
+        Holder holder = holders.get(request.member());
+        return holder != null && holder.logged.index() == request.holder();
     }
 
-    /**
-     * Records that this server was elected. Leases granted by earlier leaders were requested before
-     * this moment.
-     */
-    public void elected(Collection<Integer> members, long nowNanos) {
-        members.forEach(member -> hold(member, nowNanos));
-    }
-
-    /**
-     * Drops all waiting purges, because this server is no longer the leader. Their callers must ask
-     * the next one.
-     */
-    public void steppedDown() {
-        waits.clear();
-    }
-
-    /**
-     * Records that a member was removed by an applied configuration. No leader grants it a lease
-     * after this.
-     */
-    public void left(int member, long nowNanos) {
-        hold(member, nowNanos);
-    }
-
-    private void hold(int member, long nowNanos) {
-        heldUntil.merge(
-                member, nowNanos + timeoutNanos, (old, until) -> until - old > 0 ? until : old);
-    }
-
-    /**
-     * Records a lease request. Call it before replying, and only as the leader.
-     *
-     * @param appliedIndex the index up to which the member has applied the log
-     */
-    public void leaseRequested(int member, long appliedIndex, long nowNanos) {
-        hold(member, nowNanos);
-        applied.merge(member, appliedIndex, Math::max);
-        waits.forEach((index, wait) -> {
-            if (index <= appliedIndex) {
-                wait.heldUntil().remove(member);
-            }
-        });
-    }
-
-    /**
-     * Starts to wait for the other members after applying a purge as the leader. Some may have
-     * applied it earlier, if this server's disk is slower.
-     *
-     * @param index the index of the purge's entry
-     */
-    public void awaitPurge(long index, long nowNanos) {
-        heldUntil.values().removeIf(until -> until - nowNanos <= 0);
-        applied.keySet().retainAll(heldUntil.keySet());
-        Map<Integer, Long> others = new HashMap<>(heldUntil);
-        others.keySet().removeIf(member -> applied.getOrDefault(member, 0L) >= index);
-        Wait before = waits.put(index, new Wait(others, unknownHoldersUntil));
-        Check.invariant(before == null, "a purge is already waiting, at index", index);
-    }
-
-    /**
-     * Removes and returns the purges that every member has applied or whose leases have expired.
-     */
-    public List<Long> removeCompleted(long nowNanos) {
-        List<Long> over = new ArrayList<>();
-        Iterator<Map.Entry<Long, Wait>> each = waits.entrySet().iterator();
-        while (each.hasNext()) {
-            Map.Entry<Long, Wait> next = each.next();
-            if (next.getValue().isOver(nowNanos)) {
-                over.add(next.getKey());
-                each.remove();
+    /** Returns the nodes that may still serve what the purges up to an applied index cover. */
+    List<Reply.PendingNode> pending(long index, long nowNanos) {
+        List<Reply.PendingNode> pending = new ArrayList<>();
+        for (Holder each : holders.values()) {
+            long lease = each.millisLeft(nowNanos, 0);
+            long all = each.millisLeft(nowNanos, each.logged.staleMillis());
+            if (each.acknowledged < index && all > 0) {
+                pending.add(new Reply.PendingNode(each.logged.member(), lease, all - lease));
             }
         }
-        return over;
+        return pending;
+    }
+
+    /** Returns whether a holder is likely to acknowledge a purge soon. */
+    boolean isWorthWaiting(long index, long nowNanos) {
+        for (Holder each : holders.values()) {
+            if (each.acknowledged < index && !each.isOverdue && each.endNanos - nowNanos > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Lets further purges not wait for the holders that have not acknowledged this one. */
+    void waitedInVain(long index) {
+        holders.values().forEach(each -> each.isOverdue |= each.acknowledged < index);
+    }
+
+    /** Proposes, as the leader, the time that is left for each holder whose lease has ended. */
+    void countDown(long nowNanos, Consumer<LeaseRequest.Register> log) {
+        for (Holder each : holders.values()) {
+            LeaseHolder logged = each.logged;
+            long left = each.millisLeft(nowNanos, logged.staleMillis());
+            long silence = logged.leaseMillis() > 0 ? 0 : COUNTDOWN_NANOS;
+            boolean isDue =
+                    each.isEnding
+                            ? nowNanos - each.proposedNanos >= RETRY_NANOS
+                            : left == 0 || nowNanos - each.endNanos >= silence;
+            if (isDue) {
+                each.isEnding = true;
+                each.proposedNanos = nowNanos;
+                log.accept(new LeaseRequest.Register(0, logged.member(), logged.index(), 0, left));
+            }
+        }
     }
 }

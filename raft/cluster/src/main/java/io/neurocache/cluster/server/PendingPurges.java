@@ -1,53 +1,56 @@
 package io.neurocache.cluster.server;
 
-import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.wire.ErrorCode;
-import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /**
- * Purges that this server, as the leader, has applied but not answered. Each waits until every edge
- * has applied it or has lost its lease. Bounded by the core's limit for uncommitted entries and by
- * the number of requests in flight. Event loop only.
+ * Purges that this server, as the leader, has applied but not answered. Each waits a short time for
+ * the nodes that have a lease. Bounded by the core's limit for uncommitted entries and by the
+ * number of requests in flight. Event loop only.
  */
 final class PendingPurges {
-    private static final Reply.Failed NOT_CONFIRMED =
+    /** It is committed, but only the next leader learns when all edges have applied it. */
+    static final Reply.Failed NOT_CONFIRMED =
             new Reply.Failed(ErrorCode.TIMEOUT, "the purge was not confirmed in time");
+
+    /** With the commit and the way to the publisher, the reply takes 2 s at most. */
+    static final long MAX_WAIT_NANOS = 1_500_000_000;
 
     /** The maximum number of purges that edges report as found before this server applies them. */
     private static final int MAX_EARLY = 4096;
 
     private final LeaseTable leases;
-    private final Map<Long, Waiting> waiting = new HashMap<>();
+
+    /** By index, in its order. */
+    private final SequencedMap<Long, Waiting> waiting = new LinkedHashMap<>();
+
     private final Set<Long> foundEarly = new LinkedHashSet<>();
 
-    private record Waiting(PendingRequest request, boolean isFound) {}
+    private record Waiting(PendingRequest request, long sinceNanos, boolean isFound) {}
 
-    PendingPurges(long leaseNanos, long nowNanos) {
-        this.leases = new LeaseTable(leaseNanos, nowNanos);
-    }
-
-    LeaseTable leases() {
-        return leases;
+    PendingPurges(LeaseTable leases) {
+        this.leases = leases;
     }
 
     /** Adds a purge that was applied and that a client of this server waits for. */
     void add(long index, PendingRequest pendingRequest, boolean isFound, long nowNanos) {
-        waiting.put(index, new Waiting(pendingRequest, isFound || foundEarly.remove(index)));
-        leases.awaitPurge(index, nowNanos);
+        waiting.put(
+                index, new Waiting(pendingRequest, nowNanos, isFound || foundEarly.remove(index)));
         complete(nowNanos);
     }
 
-    /** Handles a member's lease request, which confirms purges. */
-    void leaseRequested(EdgeRequest.Lease lease, long nowNanos) {
-        for (long index : lease.found()) {
+    /** Records the purges that covered an object of a member. */
+    void found(List<Long> indexes) {
+        for (long index : indexes) {
             Waiting pending = waiting.get(index);
             if (pending != null) {
-                waiting.put(index, new Waiting(pending.request(), true));
+                waiting.put(index, new Waiting(pending.request(), pending.sinceNanos(), true));
             } else {
                 foundEarly.add(index);
                 if (foundEarly.size() > MAX_EARLY) {
@@ -55,37 +58,27 @@ final class PendingPurges {
                 }
             }
         }
-        leases.leaseRequested(lease.member(), lease.applied(), nowNanos);
-        complete(nowNanos);
     }
 
-    /** Replies to purges that all edges have confirmed, and to those whose deadline has passed. */
+    /** Replies to the purges that have nothing more to wait for. */
     void complete(long nowNanos) {
-        if (waiting.isEmpty()) {
-            return;
-        }
-        for (long index : leases.removeCompleted(nowNanos)) {
-            Waiting done = waiting.remove(index);
-            if (done != null) {
-                done.request().reply(new Reply.Purged(index, done.isFound()));
+        while (!waiting.isEmpty()) {
+            Map.Entry<Long, Waiting> first = waiting.firstEntry();
+            long index = first.getKey();
+            Waiting purge = first.getValue();
+            if (nowNanos - purge.sinceNanos() >= MAX_WAIT_NANOS) {
+                leases.waitedInVain(index);
+            } else if (leases.isWorthWaiting(index, nowNanos)) {
+                return;
             }
-        }
-        Iterator<Waiting> each = waiting.values().iterator();
-        while (each.hasNext()) {
-            PendingRequest pendingRequest = each.next().request();
-            if (pendingRequest.deadlineNanos() - nowNanos <= 0) {
-                each.remove();
-                pendingRequest.reply(NOT_CONFIRMED);
-            }
+            waiting.remove(index);
+            Reply reply = new Reply.Purged(index, purge.isFound(), leases.pending(index, nowNanos));
+            purge.request().reply(reply);
         }
     }
 
-    /**
-     * Replies that all pending purges are unconfirmed. They are committed and will be applied, but
-     * only the next leader learns when all edges have done so.
-     */
+    /** Replies that all purges are unconfirmed. */
     void steppedDown() {
-        leases.steppedDown();
         foundEarly.clear();
         waiting.values().forEach(pending -> pending.request().reply(NOT_CONFIRMED));
         waiting.clear();

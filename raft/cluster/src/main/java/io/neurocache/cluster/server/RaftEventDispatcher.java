@@ -1,7 +1,6 @@
 package io.neurocache.cluster.server;
 
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.ClientReceiver;
@@ -54,14 +53,14 @@ final class RaftEventDispatcher implements RaftListener {
 
     @Override
     public void restored(SnapshotMeta snapshot) {
-        caches.restored(snapshot, handler.kv(), driver.nanoTime());
+        caches.setStateMachine(handler.kv(), driver.nanoTime());
     }
 
     // ---- Time.
 
     @Override
     public void ticked(long nowNanos) {
-        caches.tick(nowNanos);
+        caches.tick(nowNanos, handler::propose);
         handler.status().refresh();
         handler.metrics().tick(nowNanos);
     }
@@ -94,11 +93,6 @@ final class RaftEventDispatcher implements RaftListener {
     public void membersChanged() {
         listener.membersChanged(handler.status().members());
         caches.edgesChanged(handler.kv());
-    }
-
-    @Override
-    public void membersApplied(Configuration committed) {
-        caches.membersApplied(committed, driver.nanoTime());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
@@ -61,7 +62,8 @@ final class RequestHandler implements ReplicatedState.Listener {
             ClusterServerConfig config,
             Driver driver,
             ReplicatedState state,
-            @Nullable CacheListener cache) {
+            @Nullable CacheListener cache,
+            LeaseStore leaseStore) {
         this.driver = driver;
         this.state = state;
         this.timeoutNanos = config.requestTimeout().toNanos();
@@ -73,13 +75,14 @@ final class RequestHandler implements ReplicatedState.Listener {
                         config.lease(),
                         driver.node(),
                         cache,
+                        leaseStore,
                         new LeaderTransport(),
                         driver.nanoTime());
         state.setListener(this);
         if (cache != null) {
             cache.opened(driver.directoryId(), driver.node().lastIndex());
         }
-        caches.setStateMachine(state.kv());
+        caches.setStateMachine(state.kv(), driver.nanoTime());
     }
 
     Driver driver() {
@@ -152,7 +155,7 @@ final class RequestHandler implements ReplicatedState.Listener {
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED, "only servers may use this operation");
             case Request.Write _ -> driver.propose(command(frame), pendingRequest);
-            case EdgeRequest.Lease _ ->
+            case LeaseRequest.Renew _ ->
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "leases are for servers only");
             default -> serve(pendingRequest);
         }
@@ -179,6 +182,7 @@ final class RequestHandler implements ReplicatedState.Listener {
             case KvRequest.Get get -> read(pendingRequest, get.read());
             case KvRequest.Scan scan -> read(pendingRequest, scan.read());
             case EdgeRequest.Entries entries -> read(pendingRequest, entries.read());
+            case LeaseRequest.Pending _ -> driver.read(pendingRequest);
             case ServerRequest.Status _ -> pendingRequest.reply(status.reply());
             case ServerRequest.Members _ ->
                     pendingRequest.reply(new Reply.Members(status.members()));
@@ -200,7 +204,7 @@ final class RequestHandler implements ReplicatedState.Listener {
                                             pendingRequest.reply(
                                                     new Reply.Piece(read.data(), read.done())),
                                     pendingRequest::failed);
-            case KvRequest.KeyWrite _, EdgeRequest.EdgeWrite _, EdgeRequest.Lease _ ->
+            case KvRequest.KeyWrite _, EdgeRequest.EdgeWrite _, LeaseRequest _ ->
                     throw new IllegalArgumentException("served by the callers");
         }
     }
@@ -239,11 +243,14 @@ final class RequestHandler implements ReplicatedState.Listener {
             case KvRequest.Get get -> state.kv().get(get, index);
             case KvRequest.Scan scan -> state.kv().scan(scan, index);
             case EdgeRequest.Entries entries -> state.kv().entries(entries, index);
-            case EdgeRequest.Lease _ -> new Reply.Leased(index);
+            case LeaseRequest.Renew renew -> caches.grant(renew, index);
+            case LeaseRequest.Pending purge ->
+                    caches.pending(purge.index(), index, driver.nanoTime());
             case MemberRequest _ -> new Reply.Done();
             case ServerRequest.Snapshot _ -> new Reply.Written(index);
             case KvRequest.KeyWrite _,
                     EdgeRequest.EdgeWrite _,
+                    LeaseRequest _,
                     ServerRequest.Status _,
                     ServerRequest.Members _,
                     ServerRequest.ReadSnapshot _ ->
@@ -289,8 +296,10 @@ final class RequestHandler implements ReplicatedState.Listener {
         switch (pendingRequest.request()) {
             case Request.ServerWrite write when write.member() != from ->
                     pendingRequest.reject(ErrorCode.UNAUTHORIZED, "this edge is another server's");
+            case LeaseRequest.Register register when !caches.mayRegister(register) ->
+                    pendingRequest.reply(CacheCoordinator.NO_MEMBER);
             case Request.Write _ -> driver.propose(command, pendingRequest);
-            case EdgeRequest.Lease lease when lease.member() == from -> {
+            case LeaseRequest.Renew lease when lease.member() == from -> {
                 Reply rejection = caches.handleLease(lease, driver.nanoTime());
                 if (rejection == null) {
                     // Its arrival has confirmed the purges; the reply can wait for a heartbeat.
@@ -300,7 +309,8 @@ final class RequestHandler implements ReplicatedState.Listener {
                 }
             }
             // Operators may contact any server, which forwards these to the leader.
-            case MemberRequest.PromoteMember _,
+            case LeaseRequest.Pending _,
+                    MemberRequest.PromoteMember _,
                     MemberRequest.RemoveMember _,
                     MemberRequest.TransferLeader _,
                     ServerRequest.Snapshot _ ->
@@ -337,6 +347,15 @@ final class RequestHandler implements ReplicatedState.Listener {
         caches.sendToLeader(request, now + driver.requestTimeoutNanos(timeoutNanos), now, callback);
     }
 
+    /** Proposes an entry of this leader, which does not need to know the result. */
+    void propose(Request request) {
+        ByteSink command = new ByteSink();
+        request.write(command);
+        driver.propose(
+                ByteString.wrap(command.array(), 0, command.length()),
+                pending(request, (_, _) -> {}));
+    }
+
     /** Delivers requests to the leader, which may be this server. */
     private final class LeaderTransport implements LeaderRequests.Transport {
         @Override
@@ -366,6 +385,7 @@ final class RequestHandler implements ReplicatedState.Listener {
             // Complete only when every edge has applied it.
             case KvResult.Purged(long _, EdgeRequest.Purge purge) ->
                     caches.purged(entry, purge, own, driver.nanoTime());
+            case KvResult.Registered _ -> caches.holdersChanged(state.kv(), driver.nanoTime());
             case KvResult.Announced _ -> caches.edgesChanged(state.kv());
             case KvResult.Prefetch(long _, EdgeRequest.Prefetch prefetch) ->
                     caches.prefetch(prefetch);

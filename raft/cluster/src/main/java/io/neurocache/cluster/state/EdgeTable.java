@@ -2,13 +2,18 @@ package io.neurocache.cluster.state;
 
 import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.KnownEdge;
+import io.neurocache.cluster.protocol.LeaseHolder;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses and public keys of the members' edges. Part of every snapshot.
+ * Addresses and public keys of the members' edges, and the nodes that may hold leases. Part of
+ * every snapshot.
  *
  * <p>A removed member's entry is dropped. As a server may announce its edge before it is a member,
  * there can be more edges than members. Above a limit, the oldest announcement is dropped. Confined
@@ -19,6 +24,9 @@ final class EdgeTable {
 
     /** The latest announcement of each member. */
     private final Map<Integer, Announcement> edges = new TreeMap<>();
+
+    /** By member. One that was removed stays until its time is over, as it may still serve. */
+    private final Map<Integer, LeaseHolder> holders = new TreeMap<>();
 
     /** A member's announcement and its log index. */
     record Announcement(long index, KnownEdge edge) {}
@@ -49,6 +57,52 @@ final class EdgeTable {
     /** Drops the edges of members that have left the cluster. */
     void removeDeparted(Configuration before, Configuration now) {
         edges.keySet().removeIf(member -> before.contains(member) && !now.contains(member));
+        if (now.all().isEmpty()) {
+            // The data becomes that of a new cluster.
+            holders.clear();
+        }
+    }
+
+    /** Replaces or removes a holder, if it is the one that the request expects. */
+    KvResult register(long index, LeaseRequest.Register request) {
+        int member = request.member();
+        LeaseHolder before = holders.get(member);
+        if (before == null
+                ? request.holder() != 0 && !request.isRemoval()
+                : before.index() != request.holder()) {
+            return new KvResult.Rejected(ErrorCode.NOT_FOUND, "the holder has been replaced");
+        } else if (request.isRemoval()) {
+            holders.remove(member);
+        } else if (before == null && holders.size() >= MAX_EDGES) {
+            return new KvResult.Rejected(ErrorCode.OVERLOADED, "too many nodes hold leases");
+        } else {
+            put(new LeaseHolder(index, member, request.leaseMillis(), request.staleMillis()));
+        }
+        return new KvResult.Registered(index);
+    }
+
+    /** Removes a holder. Rejects an id that the cluster does not know. */
+    KvResult fence(long index, int member, Configuration members) {
+        return holders.remove(member) != null
+                        || edges.containsKey(member)
+                        || members.contains(member)
+                ? new KvResult.Registered(index)
+                : new KvResult.Rejected(
+                        ErrorCode.NOT_FOUND,
+                        "n" + member + " is no member, and no purge waits for it");
+    }
+
+    void put(LeaseHolder holder) {
+        holders.put(holder.member(), holder);
+    }
+
+    @Nullable LeaseHolder holder(int member) {
+        return holders.get(member);
+    }
+
+    /** Returns a copy of all holders, ordered by member id. */
+    List<LeaseHolder> holders() {
+        return List.copyOf(holders.values());
     }
 
     private Announcement oldest() {
@@ -66,6 +120,7 @@ final class EdgeTable {
     }
 
     void clear() {
+        holders.clear();
         edges.clear();
     }
 }

@@ -4,6 +4,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.wire.ErrorCode;
+import java.util.List;
 
 /** The result of a write, which is the same on every server. Immutable; safe from any thread. */
 public sealed interface KvResult {
@@ -32,6 +33,9 @@ public sealed interface KvResult {
     /** An edge's address, keys or drain state have changed. */
     record Announced(long index) implements KvResult {}
 
+    /** The nodes that may hold leases have changed. */
+    record Registered(long index) implements KvResult {}
+
     /** Edges should prefetch objects. */
     record Prefetch(long index, EdgeRequest.Prefetch prefetch) implements KvResult {}
 
@@ -49,7 +53,8 @@ public sealed interface KvResult {
             case CasFailedWithoutValue() ->
                     new Reply.Failed(ErrorCode.CAS_FAILED, "the value did not match \"expect\"");
             // Only edges know whether they held an object. The server asks them before it replies.
-            case Purged(long index, var _) -> new Reply.Purged(index, true);
+            case Purged(long index, var _) -> new Reply.Purged(index, true, List.of());
+            case Registered(long index) -> new Reply.Written(index);
             case Announced(long index) -> new Reply.Written(index);
             case Prefetch(long index, var _) -> new Reply.Written(index);
             case Rejected(ErrorCode code, String message) -> new Reply.Failed(code, message);

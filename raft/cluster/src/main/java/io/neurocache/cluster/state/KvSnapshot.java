@@ -1,5 +1,6 @@
 package io.neurocache.cluster.state;
 
+import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.raft.ByteString;
 import java.util.List;
 
@@ -20,6 +21,7 @@ public final class KvSnapshot implements AutoCloseable {
     private final ByteString catalogHand;
     private final long catalogClearedAt;
     private final List<EdgeTable.Announcement> edges;
+    private final List<LeaseHolder> holders;
 
     KvSnapshot(
             long index,
@@ -37,6 +39,7 @@ public final class KvSnapshot implements AutoCloseable {
         this.catalogHand = catalog.hand();
         this.catalogClearedAt = catalog.clearedAt();
         this.edges = edges.list();
+        this.holders = edges.holders();
     }
 
     /** Returns the index of the last entry in the snapshot. */
@@ -70,6 +73,10 @@ public final class KvSnapshot implements AutoCloseable {
 
     List<EdgeTable.Announcement> edges() {
         return edges;
+    }
+
+    List<LeaseHolder> holders() {
+        return holders;
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseHolder;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
@@ -40,6 +42,7 @@ public final class KvStateMachine {
     private final EdgeTable edges;
     private final RequestReader reader = new RequestReader();
     private long appliedIndex;
+    private long appliedTerm;
 
     /** Creates a state machine at index 0 over an empty table, which it owns from now on. */
     public KvStateMachine(KvTable table) {
@@ -131,6 +134,11 @@ public final class KvStateMachine {
         return appliedIndex;
     }
 
+    /** Returns the term of the last applied entry; 0 if there was none since the snapshot. */
+    public long appliedTerm() {
+        return appliedTerm;
+    }
+
     /** Returns the number of keys. */
     public long keys() {
         return table.size() - catalog.count() - purges.count();
@@ -166,6 +174,16 @@ public final class KvStateMachine {
         return purges;
     }
 
+    /** Returns the nodes that may serve from their caches, ordered by member id. */
+    public List<LeaseHolder> leaseHolders() {
+        return edges.holders();
+    }
+
+    /** Returns one of the {@link #leaseHolders}, or null. */
+    public @Nullable LeaseHolder leaseHolder(int member) {
+        return edges.holder(member);
+    }
+
     /** Returns the announced edges, ordered by member id. */
     public List<KnownEdge> edges() {
         return edges.list().stream().map(EdgeTable.Announcement::edge).toList();
@@ -178,6 +196,7 @@ public final class KvStateMachine {
      * @throws java.io.UncheckedIOException as {@link #apply(long, ByteString)}
      */
     public @Nullable KvResult apply(Entry entry) {
+        appliedTerm = entry.term();
         return switch (entry.payload()) {
             case Payload.Command(ByteString command) -> apply(entry.index(), command);
             case Payload.Reconfigure(Configuration members) -> {
@@ -230,6 +249,8 @@ public final class KvStateMachine {
         return switch (request) {
             case KvRequest.KeyWrite write -> applyOnce(index, write);
             case EdgeRequest.EdgeWrite write -> apply(index, write);
+            case LeaseRequest.Register register -> edges.register(index, register);
+            case LeaseRequest.Fence fence -> edges.fence(index, fence.member(), catalog.members());
             default -> new KvResult.Rejected(ErrorCode.INVALID_REQUEST, "not a write");
         };
     }

@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
+import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
@@ -43,6 +44,8 @@ final class SnapshotReader {
 
     /** The first version that contains edges. */
     private static final int VERSION_WITH_EDGES = 3;
+
+    private static final int VERSION_WITH_HOLDERS = 5;
 
     private static final Set<String> EDGE_FLAGS = Set.of("draining", "drained");
 
@@ -128,6 +131,9 @@ final class SnapshotReader {
             purges(parser);
             if (version >= VERSION_WITH_EDGES) {
                 edges(parser);
+            }
+            if (version >= VERSION_WITH_HOLDERS) {
+                holders(parser);
             }
             catalog(parser);
         }
@@ -239,6 +245,17 @@ final class SnapshotReader {
             edges.put(index, edge(parser));
         }
         expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated edges");
+    }
+
+    private void holders(JsonParser parser) throws IOException {
+        field(parser, "holders", JsonToken.START_ARRAY);
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
+            long index = number(parser, "index");
+            int member = (int) number(parser, "member");
+            long lease = number(parser, "lease_ms");
+            edges.put(new LeaseHolder(index, member, lease, number(parser, "stale_ms")));
+            expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated holder");
+        }
     }
 
     /** Reads an edge up to the end of its object. */

@@ -3,6 +3,7 @@ package io.neurocache.cluster.state;
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.ReplyWriter;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.wire.ByteSink;
@@ -20,7 +21,7 @@ import java.io.UncheckedIOException;
  */
 public final class SnapshotWriter {
     static final String FORMAT = "neurocache-kv";
-    static final int VERSION = 4;
+    static final int VERSION = 5;
 
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -71,6 +72,9 @@ public final class SnapshotWriter {
         line.ascii("\n],\n\"edges\":[");
         lines = 0;
         snapshot.edges().forEach(this::edge);
+        line.ascii("\n],\n\"holders\":[");
+        lines = 0;
+        snapshot.holders().forEach(this::holder);
         line.ascii("\n],\n\"catalog\":{\"count\":").number(snapshot.cacheEntries());
         JsonText.base64(line.ascii(",\"hand\":"), snapshot.catalogHand());
         line.ascii(",\"clearedAt\":").number(snapshot.catalogClearedAt());
@@ -116,6 +120,16 @@ public final class SnapshotWriter {
         JsonText.string(line.ascii("{\"key\":"), entry.key());
         JsonText.value(line, "value", "encoding", entry.value());
         line.ascii(",\"index\":").number(entry.index()).write('}');
+    }
+
+    private void holder(LeaseHolder holder) {
+        next();
+        line.ascii("{\"index\":")
+                .number(holder.index())
+                .ascii(",\"member\":")
+                .number(holder.member());
+        line.ascii(",\"lease_ms\":").number(holder.leaseMillis());
+        line.ascii(",\"stale_ms\":").number(holder.staleMillis()).write('}');
     }
 
     private void edge(EdgeTable.Announcement announcement) {
@@ -165,7 +179,10 @@ public final class SnapshotWriter {
             case KvResult.CasFailed(Content.Value(var actual)) ->
                     JsonText.value(line, "actual", "encoding", actual);
             case KvResult.CasFailedWithoutValue() -> line.ascii(",\"casFailed\":true");
-            case KvResult.Purged _, KvResult.Announced _, KvResult.Prefetch _ ->
+            case KvResult.Purged _,
+                    KvResult.Announced _,
+                    KvResult.Registered _,
+                    KvResult.Prefetch _ ->
                     throw new IllegalStateException("idempotent operations have no session");
             case KvResult.Rejected _ ->
                     throw new IllegalStateException("rejected writes are not recorded");

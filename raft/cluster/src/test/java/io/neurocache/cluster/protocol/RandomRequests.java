@@ -55,7 +55,10 @@ public final class RandomRequests {
                     Map.entry("touch", "member touched?"),
                     Map.entry("supersede", "member placed"),
                     Map.entry("announce", "member edge fingerprints draining?"),
-                    Map.entry("lease", "member applied found?"),
+                    Map.entry("lease", "member holder applied found?"),
+                    Map.entry("register", "member holder lease_ms stale_ms"),
+                    Map.entry("fence", "member"),
+                    Map.entry("pending", "index"),
                     Map.entry("status", ""),
                     Map.entry("members", ""),
                     Map.entry("addMember", "member raft edge? learner?"),
@@ -98,6 +101,7 @@ public final class RandomRequests {
     private String value(String field) {
         return switch (field) {
             case "key", "after", "prefix" -> text(1024);
+            case "holder", "lease_ms", "stale_ms" -> any(() -> "0", () -> "2", () -> "10200");
             case "value" -> any(() -> "\"\"", () -> "\"1\"", () -> text(3000));
             case "expect" -> any(() -> "null", () -> "\"1\"", () -> text(3000));
             case "client" -> any(() -> "\"c1\"", () -> "\"c2\"", () -> text(128));

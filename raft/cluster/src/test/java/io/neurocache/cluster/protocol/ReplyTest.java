@@ -52,8 +52,12 @@ class ReplyTest {
 
     @Test
     void purgeReplyHasIndexAndFound() throws WireException {
-        wire("{\"id\":3,\"ok\":true,\"index\":17,\"found\":true}", new Reply.Purged(17, true));
-        wire("{\"id\":3,\"ok\":true,\"index\":17,\"found\":false}", new Reply.Purged(17, false));
+        wire(
+                "{\"id\":3,\"ok\":true,\"index\":17,\"found\":true}",
+                new Reply.Purged(17, true, List.of()));
+        wire(
+                "{\"id\":3,\"ok\":true,\"index\":17,\"found\":false}",
+                new Reply.Purged(17, false, List.of()));
     }
 
     @Test

@@ -137,8 +137,17 @@ public final class Requests {
                                         keys().list().ofMinSize(1).ofMaxSize(3),
                                         Arbitraries.longs().between(1, 9).list().ofMaxSize(2))
                                 .as(EdgeRequest.Prefetch::new),
-                        Combinators.combine(ids(), members, ids(), ids().list().ofMaxSize(3))
-                                .as(EdgeRequest.Lease::new),
+                        Combinators.combine(ids(), members, ids(), ids(), ids().list().ofMaxSize(3))
+                                .as(LeaseRequest.Renew::new),
+                        Combinators.combine(
+                                        ids(),
+                                        members,
+                                        ids(),
+                                        Arbitraries.longs().between(0, LeaseHolder.MAX_MILLIS),
+                                        Arbitraries.longs().between(0, LeaseHolder.MAX_MILLIS))
+                                .as(LeaseRequest.Register::new),
+                        Combinators.combine(ids(), members).as(LeaseRequest.Fence::new),
+                        Combinators.combine(ids(), ids()).as(LeaseRequest.Pending::new),
                         ids().map(ServerRequest.Status::new),
                         ids().map(ServerRequest.Members::new),
                         ids().map(ServerRequest.Snapshot::new),

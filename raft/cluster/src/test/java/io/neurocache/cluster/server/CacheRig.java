@@ -1,21 +1,21 @@
 package io.neurocache.cluster.server;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.Payload;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.Proposals;
+import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import java.time.Duration;
@@ -64,6 +64,7 @@ public final class CacheRig {
             RaftNode node,
             KvStateMachine kv,
             CacheListener cache,
+            MemoryLeaseStore store,
             Duration lease,
             Duration timeout,
             long idBase,
@@ -76,8 +77,9 @@ public final class CacheRig {
         this.timeoutNanos = timeout.toNanos();
         this.proposals = new Proposals(MAX_BATCH_BYTES, idBase, environment::step);
         this.caches =
-                new CacheCoordinator(lease, node, cache, new ToLeader(), nanoClock.getAsLong());
-        caches.setStateMachine(kv);
+                new CacheCoordinator(
+                        lease, node, cache, store, new ToLeader(), nanoClock.getAsLong());
+        caches.setStateMachine(kv, now());
     }
 
     /** Returns the state machine. */
@@ -111,13 +113,19 @@ public final class CacheRig {
                 now(),
                 now() + timeoutNanos,
                 (_, reply) -> replies.accept(new ReplyFrame(request.id(), reply)),
-                (lease, index) -> new Reply.Leased(index));
+                (read, index) ->
+                        read instanceof LeaseRequest.Pending purge
+                                ? caches.pending(purge.index(), index, now())
+                                : caches.grant((LeaseRequest.Renew) read, index));
     }
 
     private void serve(PendingRequest pendingRequest, ByteString command) {
         switch (pendingRequest.request()) {
+            case LeaseRequest.Register register when !caches.mayRegister(register) ->
+                    pendingRequest.reply(CacheCoordinator.NO_MEMBER);
+            case LeaseRequest.Pending _ -> proposals.read(pendingRequest);
             case Request.Write _ -> proposals.write(command, pendingRequest);
-            case EdgeRequest.Lease lease -> {
+            case LeaseRequest.Renew lease -> {
                 Reply rejection = caches.handleLease(lease, now());
                 if (rejection == null) {
                     proposals.read(pendingRequest);
@@ -176,8 +184,8 @@ public final class CacheRig {
         PendingRequest own = (PendingRequest) proposals.of(entry);
         KvResult result = kv.apply(entry);
         proposals.applied(entry);
-        if (entry.payload() instanceof Payload.Reconfigure(Configuration next)) {
-            caches.membersApplied(next, now());
+        if (result instanceof KvResult.Registered) {
+            caches.holdersChanged(kv, now());
         }
         if (result instanceof KvResult.Purged(long _, EdgeRequest.Purge purge)) {
             caches.purged(entry, purge, own, now());
@@ -190,13 +198,26 @@ public final class CacheRig {
     /** Switches to the state machine of a leader's snapshot. */
     public void restored(SnapshotMeta snapshot, KvStateMachine loaded) {
         kv = loaded;
-        caches.restored(snapshot, kv, now());
+        caches.setStateMachine(kv, now());
     }
 
     /** Checks deadlines; called after each iteration and from time to time. */
     public void tick() {
         proposals.expire(now());
-        caches.tick(now());
+        caches.tick(now(), this::propose);
+        endTurn();
+    }
+
+    private void propose(Request request) {
+        ByteSink command = new ByteSink();
+        request.write(command);
+        proposals.write(
+                ByteString.wrap(command.array(), 0, command.length()), pending(request, _ -> {}));
+    }
+
+    /** Returns the lease, as a node does that stops. */
+    public void returnLease(Runnable callback) {
+        caches.returnLease(callback);
         endTurn();
     }
 

@@ -60,7 +60,7 @@ class LeaderRequestsTest {
                 new ReplyFrame(FIRST_ID, new Reply.Failed(ErrorCode.TIMEOUT, "not in time")));
         leaderRequests.tick(3 * SECOND);
         assertEquals(3, sent.size());
-        Reply done = new Reply.Purged(7, true);
+        Reply done = new Reply.Purged(7, true, List.of());
         leaderRequests.handleReply(new ReplyFrame(FIRST_ID, done));
         leaderRequests.handleReply(new ReplyFrame(FIRST_ID, done));
         assertEquals(List.of(done), replies);
@@ -105,7 +105,7 @@ class LeaderRequestsTest {
         assertEquals(
                 ErrorCode.OVERLOADED,
                 assertInstanceOf(Reply.Failed.class, replies.getFirst()).code());
-        leaderRequests.handleReply(new ReplyFrame(FIRST_ID, new Reply.Purged(7, true)));
+        leaderRequests.handleReply(new ReplyFrame(FIRST_ID, new Reply.Purged(7, true, List.of())));
         purge(1, 1);
         assertEquals(2, replies.size(), "requests are accepted again");
     }

@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
@@ -54,8 +55,7 @@ class PurgeIT {
         private volatile List<KnownEdge> edgesChanged = List.of();
         private volatile String holds = "";
         private volatile long applied;
-        private volatile long requestedNanos;
-        private volatile long grantedIndex;
+        private volatile Lease lease = Lease.none(System.nanoTime());
         private volatile long lastDropped = -1;
 
         @Override
@@ -87,15 +87,17 @@ class PurgeIT {
         }
 
         @Override
-        public void granted(long asked, long index) {
-            requestedNanos = Math.max(requestedNanos, asked);
-            grantedIndex = Math.max(grantedIndex, index);
+        public long staleNanos() {
+            return 0;
+        }
+
+        @Override
+        public void leaseChanged(Lease next) {
+            lease = next;
         }
 
         boolean isLeased(long now) {
-            return grantedIndex > 0
-                    && applied >= grantedIndex
-                    && now - requestedNanos < Servers.LEASE.toNanos();
+            return lease.covers(now, applied, 0);
         }
     }
 
@@ -135,8 +137,21 @@ class PurgeIT {
         return reply;
     }
 
-    private static Reply.Purged done(CompletableFuture<Reply> reply) throws Exception {
-        return assertInstanceOf(Reply.Purged.class, reply.get(20, TimeUnit.SECONDS));
+    /** Waits until a purge is confirmed, as a publisher does. */
+    private Reply.Purged done(CompletableFuture<Reply> reply) throws Exception {
+        Reply.Purged purged = assertInstanceOf(Reply.Purged.class, reply.get(20, TimeUnit.SECONDS));
+        Reply.Purged status = purged;
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!status.pending().isEmpty()) {
+            assertTrue(System.nanoTime() - deadline < 0, status.toString());
+            status =
+                    assertInstanceOf(
+                            Reply.Purged.class,
+                            request(
+                                    servers.leader(),
+                                    id -> new LeaseRequest.Pending(id, purged.index())));
+        }
+        return purged;
     }
 
     @Test
@@ -171,7 +186,7 @@ class PurgeIT {
             assertEquals(7, reply.id());
             Reply.Purged purged = assertInstanceOf(Reply.Purged.class, reply.reply());
             caches.values().forEach(cache -> assertTrue(cache.purges.containsKey(purged.index())));
-            client.sendFrame("{\"id\":8,\"op\":\"lease\",\"member\":1,\"applied\":1}");
+            client.sendFrame("{\"id\":8,\"op\":\"lease\",\"member\":1,\"holder\":1,\"applied\":1}");
             Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, client.receive());
             assertEquals(ErrorCode.UNAUTHORIZED, rejected.code());
         }
@@ -195,18 +210,10 @@ class PurgeIT {
         int gone = servers.follower();
         Cache cache = caches.get(gone);
         servers.stop(gone);
-        long begun = System.nanoTime();
         Reply.Purged purged = done(purge(servers.leader(), EdgeRequest.Purge.Target.ALL, ""));
         long now = System.nanoTime();
         assertFalse(cache.purges.containsKey(purged.index()));
-        assertTrue(
-                now - cache.requestedNanos >= Servers.LEASE.toNanos(), "its lease had not expired");
-        assertTrue(now - begun < 3 * Servers.LEASE.toNanos(), "it took " + (now - begun));
-
-        // Later purges do not wait for it.
-        begun = System.nanoTime();
-        done(purge(servers.leader(), EdgeRequest.Purge.Target.ALL, ""));
-        assertTrue(System.nanoTime() - begun < Servers.LEASE.toNanos() / 2);
+        assertFalse(cache.isLeased(now), "its lease had not expired");
     }
 
     @Test
@@ -216,7 +223,7 @@ class PurgeIT {
         servers.stop(old);
         int other = servers.follower();
         Reply.Purged purged = done(purge(other, EdgeRequest.Purge.Target.KEYS, "a"));
-        assertTrue(System.nanoTime() - cache.requestedNanos >= Servers.LEASE.toNanos());
+        assertFalse(cache.isLeased(System.nanoTime()));
         assertTrue(caches.get(other).purges.containsKey(purged.index()));
     }
 

@@ -85,8 +85,13 @@ public final class SimulatedServer {
         boolean await(Future<?> future);
     }
 
+    /** What a machine keeps for the next process of its server until it loses power. */
+    public static final class Machine {
+        private final MemoryLeaseStore store = new MemoryLeaseStore();
+    }
+
     /** Creates a server without starting it. */
-    public SimulatedServer(ClusterServerConfig config, Surroundings around) {
+    public SimulatedServer(ClusterServerConfig config, Surroundings around, Machine machine) {
         server =
                 new ClusterServer(
                         config,
@@ -100,7 +105,8 @@ public final class SimulatedServer {
                                 around::nanoTime,
                                 around::newRandom,
                                 (future, _) -> around.await(future)),
-                        new StateMachineFiles(config.server().directory().resolve("state")));
+                        new StateMachineFiles(config.server().directory().resolve("state")),
+                        machine.store);
     }
 
     /** Returns the limits and timeouts of production. */
@@ -145,6 +151,11 @@ public final class SimulatedServer {
     /** Returns whether the server has failed or was closed. */
     public boolean isStopped() {
         return server.handler().driver().isStopped();
+    }
+
+    /** Returns the lease; see {@link ClusterServer#returnLease}. */
+    public void returnLease() {
+        var _ = server.returnLease();
     }
 
     /** Stops the server cleanly, as SIGTERM does. */

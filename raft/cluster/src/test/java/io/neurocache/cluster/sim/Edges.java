@@ -20,6 +20,11 @@ public interface Edges {
      */
     boolean isLeasedBefore(int id, long index);
 
+    /** Like {@link #isLeasedBefore}, but also for an edge that serves after its lease. */
+    default boolean mayServeBefore(int id, long index) {
+        return isLeasedBefore(id, index);
+    }
+
     /** Starts the clients. */
     default void startClients() {}
 

@@ -2,11 +2,13 @@ package io.neurocache.cluster.sim;
 
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.server.CacheListener;
-import io.neurocache.cluster.server.ClusterServerConfig;
+import io.neurocache.cluster.server.Lease;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.sim.SimRandom;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +18,26 @@ import java.util.Map;
  * ends. The simulation of whole nodes in {@code neurod} has the real ones. Single-threaded.
  */
 final class LeaseHolders implements Edges {
+    private static final int STREAM = 30;
+
     private final ServerLife life;
+    private final SimRandom random;
+    private boolean isCalm;
     private final Map<Integer, Holder> holders = new HashMap<>();
 
     LeaseHolders(ServerLife life) {
         this.life = life;
+        this.random = SimRandom.of(life.plan().seed(), STREAM);
+    }
+
+    @Override
+    public void stopClients() {
+        isCalm = true;
     }
 
     @Override
     public CacheListener started(int id, SimulatedServer server) {
-        Holder holder = new Holder();
+        Holder holder = new Holder(id);
         holders.put(id, holder);
         return holder;
     }
@@ -37,17 +49,31 @@ final class LeaseHolders implements Edges {
 
     @Override
     public boolean isLeasedBefore(int id, long index) {
+        return covers(id, index, 0);
+    }
+
+    @Override
+    public boolean mayServeBefore(int id, long index) {
+        return covers(id, index, Long.MAX_VALUE);
+    }
+
+    private boolean covers(int id, long index, long staleNanos) {
         Holder holder = holders.get(id);
         return holder != null
-                && holder.leaseEnd - life.host(id).nanoTime() > 0
-                && holder.appliedIndex >= holder.grantedIndex
-                && holder.appliedIndex < index;
+                && holder.appliedIndex < index
+                && holder.lease.covers(life.host(id).nanoTime(), holder.appliedIndex, staleNanos);
     }
 
     private final class Holder implements CacheListener {
+        private final int id;
         private long appliedIndex;
-        private long grantedIndex = Long.MAX_VALUE;
-        private long leaseEnd;
+        private Lease lease;
+        private long staleNanos = anyStaleNanos();
+
+        Holder(int id) {
+            this.id = id;
+            this.lease = Lease.none(life.host(id).nanoTime());
+        }
 
         @Override
         public void restored(long index, PurgeHistory purges) {
@@ -72,12 +98,30 @@ final class LeaseHolders implements Edges {
         @Override
         public void applied(long index) {
             appliedIndex = index;
+            life.checkPurges(id);
         }
 
         @Override
-        public void granted(long requestedNanos, long index) {
-            leaseEnd = requestedNanos + ClusterServerConfig.LEASE.toNanos();
-            grantedIndex = index;
+        public long staleNanos() {
+            if (!isCalm && random.chance(50)) {
+                staleNanos = anyStaleNanos();
+            }
+            return staleNanos;
         }
+
+        @Override
+        public void leaseChanged(Lease next) {
+            lease = next;
+            life.checkPurges(id);
+        }
+    }
+
+    /** Returns what a reloaded configuration may say: nothing, a time within the run, an hour. */
+    private long anyStaleNanos() {
+        return switch (random.nextInt(3)) {
+            case 0 -> 0;
+            case 1 -> random.between(100, 3_000) * 1_000_000L;
+            default -> Duration.ofHours(1).toNanos();
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.sim;
 
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Leader;
@@ -15,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -63,6 +66,10 @@ public final class ServerLife implements AutoCloseable {
     private final MessageFaults messageFaults;
     private final Edges edges;
     private int lastValue;
+
+    /** By server: the last purge for which it was not pending. */
+    private final Map<Integer, Long> confirmed = new HashMap<>();
+
     private boolean isConverging;
 
     ServerLife(
@@ -316,14 +323,25 @@ public final class ServerLife implements AutoCloseable {
         lastSeen[key] = value;
     }
 
-    /** Checks that no edge may still serve what a completed purge has removed. */
-    void purged(long index) {
+    /**
+     * Records the reply to a purge: from now on, only its pending nodes may serve what it covers.
+     */
+    void purged(Reply.Purged purge) {
         for (SimHost host : hosts) {
-            if (edges.isLeasedBefore(host.id(), index)) {
-                world.violated(
-                        "PurgesReachEveryEdge",
-                        "the edge of n%d has not applied purge %d".formatted(host.id(), index));
+            if (purge.pending().stream().noneMatch(each -> each.node() == host.id())) {
+                confirmed.merge(host.id(), purge.index(), Math::max);
+                checkPurges(host.id());
             }
+        }
+    }
+
+    /** Checks that an edge cannot serve what a purge was said to have removed from it. */
+    void checkPurges(int id) {
+        long index = confirmed.getOrDefault(id, 0L);
+        if (edges.mayServeBefore(id, index)) {
+            world.violated(
+                    "PurgesReachEveryEdge",
+                    "the edge of n%d has not applied purge %d".formatted(id, index));
         }
     }
 }

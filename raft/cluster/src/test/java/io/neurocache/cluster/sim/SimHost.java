@@ -8,6 +8,7 @@ import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.sim.SimRandom;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ public final class SimHost implements ClusterListener {
     private final DiskDamage damage;
     private final long[] remembered;
     private long clockReadings;
+    private SimulatedServer.Machine machine = new SimulatedServer.Machine();
     private long pausedUntil;
     private int diskMicros;
     private boolean hasLostDisk;
@@ -170,7 +172,7 @@ public final class SimHost implements ClusterListener {
         network.power(id, true);
         disk.setFull(false);
         SimProcess started = new SimProcess(this, new SimRandom(random.nextLong()));
-        SimulatedServer created = new SimulatedServer(config(), started);
+        SimulatedServer created = new SimulatedServer(config(), started, machine);
         process = started;
 
         try {
@@ -201,14 +203,20 @@ public final class SimHost implements ClusterListener {
                                         new MemberAddress(
                                                 each, Network.host(each), Network.PORT, ""))
                                 .toList();
+        // Each process may have another nodes.yaml. Short leases end within a run.
+        Duration lease =
+                random.chance(300)
+                        ? ClusterServerConfig.LEASE
+                        : Duration.ofMillis(random.between(1_000, 2_000));
         return SimulatedServer.config(
-                id,
-                Network.address(id),
-                founders,
-                directory,
-                plan.raft(),
-                plan.storage(id),
-                plan.snapshotBytes());
+                        id,
+                        Network.address(id),
+                        founders,
+                        directory,
+                        plan.raft(),
+                        plan.storage(id),
+                        plan.snapshotBytes())
+                .withLease(lease);
     }
 
     /** Kills the process. The kernel tells the other ends of its connections. */
@@ -238,6 +246,7 @@ public final class SimHost implements ClusterListener {
         network.power(id, false);
         kill();
         disk.losePower();
+        machine = new SimulatedServer.Machine();
         edges.lostPower(id);
         world.trace("n" + id + " has no power");
     }
@@ -325,6 +334,22 @@ public final class SimHost implements ClusterListener {
         process = null;
         server = null;
         return isClean;
+    }
+
+    /** Returns the lease, stops with or without the leader's reply, and starts again. */
+    void restartGracefully() {
+        SimulatedServer of = server;
+        if (of != null) {
+            run(of::returnLease);
+            world.after(
+                    random.between(1, 300) * World.MILLI,
+                    () -> {
+                        if (server == of && !stop()) {
+                            kill();
+                        }
+                        world.after(random.between(1, 1_000) * World.MILLI, this::start);
+                    });
+        }
     }
 
     /** Checks the server after its event loop has run. */

@@ -126,6 +126,8 @@ final class Troubles {
         } else if (draw < 30) {
             host.losePower();
             later(4_000, host::start);
+        } else if (draw < 35) {
+            host.restartGracefully();
         } else if (draw < 55) {
             // Any of its next writes is the last one.
             host.disk().endAfter(1 + random.nextInt(MAX_CHANGES));

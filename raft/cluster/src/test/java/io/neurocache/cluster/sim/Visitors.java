@@ -106,7 +106,9 @@ final class Visitors {
         ClientSocket socket = visit(life.anyServer());
         for (int left = random.between(1, 4); left > 0; left--) {
             String request = requests.next(++lastId);
-            if (!life.plan().needsItsVoters() || !request.contains("\"removeMember\"")) {
+            // A fence claims that a node is dead, and no guarantee holds if it is not.
+            if (!request.contains("\"fence\"")
+                    && (!life.plan().needsItsVoters() || !request.contains("\"removeMember\""))) {
                 socket.send(request);
             }
         }
@@ -177,8 +179,8 @@ final class Visitors {
                                         id, EdgeRequest.Purge.Target.KEYS, names, false),
                         reply -> {
                             isAnswered[0] = true;
-                            if (reply instanceof Reply.Purged(long index, boolean _)) {
-                                life.purged(index);
+                            if (reply instanceof Reply.Purged purged) {
+                                life.purged(purged);
                             }
                         }));
         world.after(

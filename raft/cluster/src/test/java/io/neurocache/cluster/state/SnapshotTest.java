@@ -59,7 +59,7 @@ class SnapshotTest {
 
     private static final String TEXT =
             """
-            {"format":"neurocache-kv","version":4,"lastIncludedIndex":14,"lastIncludedTerm":3,\
+            {"format":"neurocache-kv","version":5,"lastIncludedIndex":14,"lastIncludedTerm":3,\
             "configuration":{"voters":[1,2,3],"outgoing":[],"learners":[]},
             "droppedSessions":0,
             "sessions":[
@@ -76,6 +76,8 @@ class SnapshotTest {
             "edges":[
             {"index":13,"member":1,"edge":"127.0.0.1:8080","fingerprints":["%s"],"drained":true},
             {"index":12,"member":2,"edge":"127.0.0.1:8081","fingerprints":["%s","%s"],"draining":true}
+            ],
+            "holders":[
             ],
             "catalog":{"count":3,"hand":"AQ==","clearedAt":7},
             "entries":[
@@ -156,10 +158,10 @@ class SnapshotTest {
             quoteCharacter = '`',
             value = {
                 "neurocache-kv; other",
-                "\"version\":4; \"version\":5",
-                "\"version\":4; \"version\":0",
-                "\"version\":4; \"version\":1",
-                "\"version\":4; \"version\":2",
+                "\"version\":5; \"version\":6",
+                "\"version\":5; \"version\":0",
+                "\"version\":5; \"version\":1",
+                "\"version\":5; \"version\":2",
                 "\"member\":1; \"member\":0",
                 "\"member\":1,; \"member\":1,\"draining\":true,",
                 "\"draining\":true; \"draining\":false",

@@ -1,7 +1,6 @@
 package io.neurocache.raft.server;
 
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.wire.WireException;
@@ -45,9 +44,6 @@ public interface RaftListener {
 
     /** Called at startup, and when the log gets a new configuration, which may still be lost. */
     void membersChanged();
-
-    /** Called with each committed configuration, in log order. */
-    void membersApplied(Configuration committed);
 
     // ---- The port.
 

@@ -355,7 +355,6 @@ final class Replica {
     private void applied(Entry entry) {
         if (entry.payload() instanceof Payload.Reconfigure(var configuration)) {
             changes.applied(entry.index(), configuration);
-            driver.listener().membersApplied(configuration);
         }
         snapshots.applied(entry.sizeBytes());
     }

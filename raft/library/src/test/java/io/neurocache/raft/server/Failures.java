@@ -1,7 +1,6 @@
 package io.neurocache.raft.server;
 
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import java.util.Collection;
@@ -41,9 +40,6 @@ record Failures(Collection<String> messages) implements RaftListener {
 
     @Override
     public void membersChanged() {}
-
-    @Override
-    public void membersApplied(Configuration committed) {}
 
     @Override
     public void receivedRequest(int from, ByteString request) {}

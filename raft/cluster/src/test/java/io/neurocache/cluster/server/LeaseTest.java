@@ -1,0 +1,275 @@
+package io.neurocache.cluster.server;
+
+import static io.neurocache.cluster.server.LeasedCluster.nodes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.raft.wire.ErrorCode;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which nodes serve, and whom a purge waits for. A lease is 10 s, and the time after it 200 s. */
+class LeaseTest {
+    private static final int GUEST = 4;
+
+    private final LeasedCluster cluster = new LeasedCluster();
+
+    private int cutOffFollower() {
+        int away = cluster.follower();
+        cluster.raft.partition(away);
+        return away;
+    }
+
+    /** Returns the seconds until a purge is confirmed, by when the node must have stopped. */
+    private double awaitConfirmation(Reply.Purged purge, int away) {
+        double start = cluster.seconds();
+        while (!cluster.pending(purge).isEmpty()) {
+            assertTrue(cluster.seconds() - start < 300, "it is never confirmed");
+            cluster.run(0.5);
+        }
+        assertFalse(cluster.serves(away));
+        return cluster.seconds() - start;
+    }
+
+    @Test
+    void aPurgeIsConfirmedOnceAllNodesHaveAppliedIt() {
+        double start = cluster.seconds();
+        Reply.Purged purge = cluster.purge();
+
+        assertEquals(List.of(), purge.pending());
+        assertTrue(cluster.seconds() - start < 0.2);
+        for (int id = 1; id <= 3; id++) {
+            assertTrue(cluster.applied(id) >= purge.index());
+        }
+    }
+
+    @Test
+    void aNodeThatIsCutOffKeepsServingAndIsPendingUntilItsTimeIsOver() {
+        int away = cutOffFollower();
+        double start = cluster.seconds();
+        Reply.Purged purge = cluster.purge();
+
+        assertTrue(cluster.seconds() - start < 2);
+        assertEquals(List.of(away), nodes(purge));
+        assertEquals(8_500, purge.pending().getFirst().leaseMillis(), 1_000);
+        assertEquals(204_000, purge.pending().getFirst().staleMillis());
+        cluster.run(200);
+        assertFalse(cluster.isLeased(away));
+        assertTrue(cluster.serves(away));
+        assertEquals(12, awaitConfirmation(purge, away), 2);
+        assertEquals(List.of(), cluster.purge().pending());
+    }
+
+    @Test
+    void onlyTheFirstPurgeWaitsForANodeThatDoesNotReply() {
+        int away = cutOffFollower();
+        cluster.purge();
+        double start = cluster.seconds();
+
+        assertEquals(List.of(away), nodes(cluster.purge()));
+        assertTrue(cluster.seconds() - start < 0.2);
+    }
+
+    @Test
+    void aNodeThatComesBackConfirmsThePurge() {
+        int away = cutOffFollower();
+        cluster.run(30);
+        Reply.Purged purge = cluster.purge();
+        cluster.raft.heal();
+        cluster.until(() -> cluster.isLeased(away));
+
+        assertTrue(cluster.applied(away) >= purge.index());
+        assertEquals(List.of(), cluster.pending(purge));
+    }
+
+    @Test
+    void aPurgeSentToANodeThatIsCutOffFails() {
+        assertInstanceOf(Reply.Failed.class, cluster.purgeThrough(cutOffFollower()));
+    }
+
+    @Test
+    void anIndexThatTheLogLacksIsNotConfirmed() {
+        Reply reply = cluster.ask(1, id -> new LeaseRequest.Pending(id, 1_000));
+
+        assertEquals(ErrorCode.NOT_FOUND, assertInstanceOf(Reply.Failed.class, reply).code());
+    }
+
+    @Test
+    void aNewLeaderWaitsForLeasesThatItDidNotGrant() {
+        int old = cluster.leader();
+        cluster.setStale(old, Duration.ZERO);
+        cluster.run(15);
+        cluster.raft.partition(old);
+        cluster.until(() -> cluster.raft.leader() != old && cluster.raft.leader() != 0);
+        Reply.Purged purge = cluster.purge();
+
+        assertEquals(List.of(old), nodes(purge));
+        assertEquals(9, awaitConfirmation(purge, old), 1);
+    }
+
+    @Test
+    void electionsAndRestartsDoNotStartTheTimeAgain() {
+        int away = cutOffFollower();
+        double start = cluster.seconds();
+        Reply.Purged purge = cluster.purge();
+        cluster.run(135);
+        for (int id : List.of(away % 3 + 1, (away + 1) % 3 + 1)) {
+            cluster.raft.crash(id);
+            cluster.raft.restart(id);
+        }
+        for (int i = 0; i < 3; i++) {
+            cluster.run(15);
+            cluster.raft.handOver(6 - away - cluster.leader());
+        }
+        awaitConfirmation(purge, away);
+
+        assertEquals(222, cluster.seconds() - start, 8);
+    }
+
+    @Test
+    void aNodeThatAsksButCannotApplyDoesNotDelayAPurgeForever() {
+        int stuck = cluster.follower();
+        cluster.stuck.add(stuck);
+        Reply.Purged purge = cluster.purge();
+
+        assertEquals(List.of(stuck), nodes(purge));
+        assertEquals(214, awaitConfirmation(purge, stuck), 3);
+    }
+
+    @Test
+    void aLongerTimeCountsOnlyOnceTheLogHasIt() {
+        int away = cutOffFollower();
+        cluster.setStale(away, Duration.ofDays(1));
+
+        assertEquals(212, awaitConfirmation(cluster.purge(), away), 2);
+    }
+
+    @Test
+    void aShorterTimeCountsAsSoonAsTheLeaderMayKnowIt() {
+        int away = cluster.follower();
+        long before = cluster.applied(cluster.leader());
+        cluster.setStale(away, Duration.ofSeconds(5));
+        cluster.until(() -> cluster.applied(cluster.raft.leader()) > before);
+        cluster.raft.partition(away);
+
+        assertEquals(14, awaitConfirmation(cluster.purge(), away), 1);
+    }
+
+    // ---- Restarts.
+
+    @Test
+    void aRestartWithoutAMajorityServesWithThePurgesThatWereAcknowledged() {
+        Reply.Purged purge = cluster.purge();
+        int away = cutOffFollower();
+        cluster.raft.crash(away);
+        cluster.raft.restart(away);
+        cluster.until(() -> cluster.serves(away));
+
+        assertTrue(cluster.applied(away) >= purge.index());
+        assertFalse(cluster.isLeased(away), "so it serves no uploads");
+        assertEquals(212, awaitConfirmation(cluster.purge(), away), 2);
+    }
+
+    @Test
+    void aReturnedLeaseDelaysNoPurgeAndIsNotResumed() {
+        int away = cluster.follower();
+        cluster.returnLease(away);
+        cluster.raft.crash(away);
+        assertEquals(List.of(), cluster.purge().pending());
+
+        cluster.raft.partition(away);
+        cluster.raft.restart(away);
+        cluster.run(1);
+        assertFalse(cluster.serves(away));
+        cluster.raft.heal();
+        cluster.until(() -> cluster.isLeased(away));
+    }
+
+    @Test
+    void aNodeThatStopsWithoutALeaderKeepsItsLease() {
+        int away = cutOffFollower();
+        cluster.run(3);
+        cluster.returnLease(away);
+        cluster.raft.crash(away);
+        cluster.raft.restart(away);
+        cluster.run(1);
+
+        assertTrue(cluster.serves(away));
+    }
+
+    @Test
+    void aDelayedReturnOfAnEarlierProcessChangesNothing() {
+        int away = cluster.follower();
+        long old = cluster.applied(away);
+        cluster.raft.crash(away);
+        cluster.raft.restart(away);
+        cluster.until(() -> cluster.isLeased(away));
+        for (long index = 0; index <= old; index++) {
+            long holder = index;
+            Reply reply =
+                    cluster.ask(away, id -> new LeaseRequest.Register(id, away, holder, 0, 0));
+            assertInstanceOf(Reply.Failed.class, reply);
+        }
+    }
+
+    // ---- Operators.
+
+    private Reply fence(int member) {
+        return cluster.ask(cluster.leader(), id -> new LeaseRequest.Fence(id, member));
+    }
+
+    @Test
+    void noPurgeWaitsForAFencedNode() {
+        int dead = cluster.follower();
+        cluster.raft.crash(dead);
+        Reply.Purged purge = cluster.purge();
+        assertEquals(List.of(dead), nodes(purge));
+
+        assertInstanceOf(Reply.Written.class, fence(dead));
+        assertEquals(List.of(), cluster.pending(purge));
+        assertEquals(List.of(), cluster.purge().pending());
+        assertInstanceOf(Reply.Failed.class, fence(9));
+    }
+
+    @Test
+    void aFencedNodeThatIsAliveStopsServingAndRegistersAgain() {
+        int alive = cutOffFollower();
+        fence(alive);
+        cluster.raft.heal();
+        cluster.until(() -> !cluster.serves(alive));
+        cluster.until(() -> cluster.isLeased(alive));
+        cluster.raft.partition(alive);
+
+        assertEquals(List.of(alive), nodes(cluster.purge()));
+    }
+
+    @Test
+    void aRemovedNodeThatRunsReturnsItsLease() {
+        cluster.setLearners(GUEST);
+        cluster.until(() -> cluster.isLeased(GUEST));
+        cluster.setLearners();
+
+        assertTrue(awaitConfirmation(cluster.purge(), GUEST) < 5);
+    }
+
+    @Test
+    void aRemovedNodeThatIsCutOffStaysPendingUnderTheNextLeader() {
+        int absent = cutOffFollower();
+        cluster.setLearners(GUEST);
+        cluster.until(() -> cluster.isLeased(GUEST));
+        cluster.raft.heal();
+        cluster.raft.partition(GUEST);
+        cluster.setLearners();
+        cluster.run(1);
+        cluster.raft.handOver(absent);
+        cluster.until(() -> cluster.raft.leader() == absent);
+
+        assertTrue(cluster.serves(GUEST));
+        assertEquals(List.of(GUEST), nodes(cluster.purge()));
+    }
+}
