@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Stored responses belong to their route, which decides what the origin sees of a shared request. A
  * purge of a URL covers those of all routes.
  */
-class RouteCopiesIT {
+class RouteCopiesTest {
     private static final String HOST = "a.example";
     private static final String WWW = "www.a.example";
     private static final String BETA = "Cookie: beta=1";
@@ -46,7 +45,7 @@ class RouteCopiesIT {
 
     /** Starts an origin that confirms any date, as one with older files does. */
     private FakeOrigin origin(String name) {
-        return FakeOrigin.start(
+        return FakeOrigin.inMemory(
                 FakeOrigin.each((request, with) -> with.send(answer(name, request))));
     }
 
@@ -75,7 +74,7 @@ class RouteCopiesIT {
                 "sites: [{ hosts: [" + HOST + ", " + WWW + "], origin: LIVE, " + keys + " }]");
     }
 
-    private static String get(EdgeRig rig, String host, String target, String... fields)
+    private static String get(VirtualEdge rig, String host, String target, String... fields)
             throws IOException {
         String response = rig.ask("GET", host, target, fields);
         return response.substring(response.indexOf("\r\n\r\n") + 4);
@@ -88,7 +87,7 @@ class RouteCopiesIT {
                         + WWW
                         + ", origin: NEW }, { cookie: beta, origin: LIVE, ttl: 1h }, { cookie:"
                         + " gamma, origin: LIVE, ttl: 1h }]";
-        try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
             for (int round = 0; round < 2; round++) {
                 assertEquals("new 1", get(rig, WWW, "/p"));
                 assertEquals("live 1", get(rig, HOST, "/p"));
@@ -103,9 +102,10 @@ class RouteCopiesIT {
 
     @Test
     void theResponseOfAnotherRouteIsNotValidated() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site("routes: [{ path: /p, origin: NEW }]"))) {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, site("routes: [{ path: /p, origin: NEW }]"))) {
             assertEquals("new 1", get(rig, HOST, "/p"));
-            rig.edge().replaceRoutes(site(""));
+            rig.edge().activate(site(""));
             assertEquals("live 1", get(rig, HOST, "/p"));
             assertNull(live.requests().getFirst().field("If-Modified-Since"));
         }
@@ -113,9 +113,9 @@ class RouteCopiesIT {
 
     @Test
     void aResponseIsNotServedOnceItHasNoRoute() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site("allow: 127.0.0.1"))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site("allow: 127.0.0.1"))) {
             assertEquals("live 1", get(rig, HOST, "/p"));
-            rig.edge().replaceRoutes(Routes.NONE);
+            rig.edge().activate(Routes.NONE);
             assertTrue(rig.ask("GET", HOST, "/p").startsWith("HTTP/1.1 404"));
         }
     }
@@ -123,12 +123,12 @@ class RouteCopiesIT {
     @ParameterizedTest
     @ValueSource(strings = {"API", "DELETE", "PURGE", "POST"})
     void aPurgeCoversARouteThatComesBack(String how) throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site(BETA_ROUTE))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(BETA_ROUTE))) {
             assertEquals("new 1", get(rig, HOST, "/p", BETA));
-            rig.edge().replaceRoutes(site("purge-from: 127.0.0.1"));
+            rig.edge().activate(site("purge-from: 127.0.0.1"));
             version.set(2);
             purge(rig, how, HOST, "/p");
-            rig.edge().replaceRoutes(site(BETA_ROUTE));
+            rig.edge().activate(site(BETA_ROUTE));
             assertEquals("new 2", get(rig, HOST, "/p", BETA));
         }
     }
@@ -142,27 +142,28 @@ class RouteCopiesIT {
     })
     void aPurgeCoversTheKeysOfConfigurationsBeforeARestart(String keys, String how, String target)
             throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
             assertEquals("live 1", get(rig, WWW, target));
         }
-        try (EdgeRig rig = EdgeRig.start(folder, site(""))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(""))) {
             for (int reload = 0; reload < 20; reload++) {
-                rig.edge().replaceRoutes(site("ignore-query: other" + reload));
+                rig.edge().activate(site("ignore-query: other" + reload));
             }
             version.set(2);
             purge(rig, how, WWW, target);
-            rig.edge().replaceRoutes(site(keys));
+            rig.edge().activate(site(keys));
             assertEquals("live 2", get(rig, WWW, target));
         }
     }
 
     @Test
     void aPrefetchDoesNotValidateTheResponseOfAnotherRoute() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site("routes: [{ path: /p, origin: NEW }]"))) {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, site("routes: [{ path: /p, origin: NEW }]"))) {
             get(rig, HOST, "/p");
-            rig.edge().replaceRoutes(site(""));
+            rig.edge().activate(site(""));
             rig.edge().prefetch(List.of("http://" + HOST + "/p"));
-            Await.until(() -> !live.requests().isEmpty(), () -> "nothing was prefetched");
+            rig.passUntil(() -> !live.requests().isEmpty(), () -> "nothing was prefetched");
             assertNull(live.requests().getFirst().field("If-Modified-Since"));
             assertEquals("live 1", get(rig, HOST, "/p"));
         }
@@ -184,7 +185,7 @@ class RouteCopiesIT {
             })
     void aSharedRequestOnlyHasTheCookiesThatPass(
             String keys, String method, String sent, @Nullable String received) throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site(keys))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
             rig.ask(method, HOST, "/p", "Cookie: " + sent);
             assertEquals(received, live.requests().getFirst().field("Cookie"));
         }
@@ -192,8 +193,8 @@ class RouteCopiesIT {
 
     @Test
     void aPresetLeavesTheCookiesOfEventStreamsAndOfOtherOrigins() throws Exception {
-        try (EdgeRig rig =
-                EdgeRig.start(
+        try (VirtualEdge rig =
+                VirtualEdge.start(
                         folder, site("preset: drupal, routes: [{ path: /app, origin: NEW }]"))) {
             get(rig, HOST, "/events", "Cookie: a=1", "Accept: text/event-stream");
             assertEquals("a=1", live.requests().getFirst().field("Cookie"));
@@ -204,7 +205,7 @@ class RouteCopiesIT {
 
     @Test
     void aSoftPurgeCoversRoutesWithConditions() throws Exception {
-        try (EdgeRig rig = EdgeRig.start(folder, site(BETA_ROUTE))) {
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(BETA_ROUTE))) {
             get(rig, HOST, "/p", BETA);
             rig.send("POST", "/purge", "{\"keys\":[\"https://a.example/p\"],\"soft\":true}");
             get(rig, HOST, "/p", BETA);
@@ -212,7 +213,7 @@ class RouteCopiesIT {
         }
     }
 
-    private static void purge(EdgeRig rig, String how, String host, String target)
+    private static void purge(VirtualEdge rig, String how, String host, String target)
             throws Exception {
         String url = "https://" + host + target;
         switch (how) {

@@ -15,17 +15,13 @@ import io.neurocache.edge.eviction.ObjectWords;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.OriginsFile;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Produces every reason with a real origin, and checks that the guide explains it. */
-class ExplainIT {
+class ExplainTest {
     private static final Path GUIDE = Path.of("../docs/guides/explain.md");
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
     private static final String LIFETIME = "Cache-Control: public, max-age=60";
@@ -154,7 +150,7 @@ class ExplainIT {
                     Case.of(
                             "expired-on-arrival",
                             "Date",
-                            "200\r\nDate: Mon, 05 Jan 2026 10:00:00 GMT\r\n" + FRESH,
+                            "200\r\nDate: Mon, 05 Jan 2015 10:00:00 GMT\r\n" + FRESH,
                             ""),
                     Case.of(
                             "expires",
@@ -211,15 +207,15 @@ class ExplainIT {
                         .replace("ADDRESS", "\"" + origin.address() + "\""));
     }
 
-    private EdgeRig start(Origins origins) throws IOException {
-        return EdgeRig.start(
+    private VirtualEdge start(Origins origins) throws IOException {
+        return VirtualEdge.start(
                 folder,
                 origins.routes(),
                 Limits.DEFAULTS.with(Limit.MAX_BODY, 100_000),
                 EdgeRig.SLAB_BYTES);
     }
 
-    private static String explain(EdgeRig rig, Origins origins, String url) {
+    private static String explain(VirtualEdge rig, Origins origins, String url) {
         String host = "127.0.0.1:" + rig.port();
         RequestHead question = new RequestHead("GET", "http", host, "/admin/explain", Fields.EMPTY);
         Set<Integer> edges = Set.of(1, 2);
@@ -230,7 +226,7 @@ class ExplainIT {
                         1,
                         edges,
                         Set.of(2),
-                        System.currentTimeMillis());
+                        rig.now().toEpochMilli());
         assertTrue(ExplainText.render(explanation).contains(explanation.diagnosis().title()));
         return ExplainApi.render(explanation).object();
     }
@@ -248,9 +244,9 @@ class ExplainIT {
 
     @Test
     void saysHowToCacheForVisitorsWithCookies() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 rig.get("/credential", "Cookie", "lang=de");
                 String json = explain(rig, origins, "/credential");
                 assertTrue(json.contains("had an unknown cookie"), json);
@@ -261,9 +257,9 @@ class ExplainIT {
 
     @Test
     void explainsWhatTheOriginDecides() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 for (Case each : CASES) {
                     rig.get(each.path(), each.request().toArray(String[]::new));
                     String json = explain(rig, origins, each.path());
@@ -283,9 +279,9 @@ class ExplainIT {
 
     @Test
     void explainsUnusualRequests() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 assertEquals("never-requested", code(explain(rig, origins, "/method")));
                 rig.send("POST", "/method", "x");
                 assertEquals("method", code(explain(rig, origins, "/method")));
@@ -297,7 +293,7 @@ class ExplainIT {
                 assertEquals("request-body", code(explain(rig, origins, "/request-body")));
 
                 rig.get("/removed");
-                rig.send("DELETE", "/cache/" + rig.uri("/removed"), "");
+                rig.send("DELETE", "/cache/http://127.0.0.1:" + rig.port() + "/removed", "");
                 assertEquals("removed", code(explain(rig, origins, "/removed")));
 
                 rig.send("PUT", "/cache/put", "x");
@@ -316,9 +312,9 @@ class ExplainIT {
                         "Content-Length: 0",
                         "",
                         "");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(personal))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(personal))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 rig.get("/cart");
                 String json = explain(rig, origins, "/cart");
                 assertEquals("private", code(json));
@@ -330,9 +326,9 @@ class ExplainIT {
 
     @Test
     void theSuggestedRouteDropsTheCookieOfOnePage() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 rig.get("/set-cookie");
                 String route = line(explain(rig, origins, "/set-cookie"));
                 Origins changed =
@@ -342,7 +338,7 @@ class ExplainIT {
                                         + "\n  - { pattern: \"**\", origin: \""
                                         + origin.address()
                                         + "\" }");
-                rig.edge().replaceRoutes(changed.routes());
+                rig.edge().activate(changed.routes());
                 rig.get("/set-cookie");
                 assertEquals("max-age", code(explain(rig, changed, "/set-cookie")));
             }
@@ -351,9 +347,9 @@ class ExplainIT {
 
     @Test
     void namesTheRouteWithFileAndLine() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 String file = folder.resolve("origins.yaml").toString();
                 for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 5).entrySet()) {
                     String json = explain(rig, origins, each.getKey());
@@ -366,9 +362,9 @@ class ExplainIT {
 
     @Test
     void acceptsWhatPeopleCopy() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 rig.get("/caf%C3%A9");
                 String host = "127.0.0.1:" + rig.port();
                 for (String url :
@@ -394,20 +390,13 @@ class ExplainIT {
 
     @Test
     void explainsAFailingOrigin() throws Exception {
-        int port;
-        try (ServerSocket closed = new ServerSocket(0)) {
-            port = closed.getLocalPort();
-        }
         Origins origins =
-                origins(
-                        "origins: [{ pattern: \"shop/**\", origin: \"http://127.0.0.1:"
-                                + port
-                                + "\" }]");
-        try (EdgeRig rig = start(origins)) {
+                origins("origins: [{ pattern: \"shop/**\", origin: \"http://127.0.0.1:1\" }]");
+        try (VirtualEdge rig = start(origins)) {
             assertEquals(502, rig.get("/shop/cart").statusCode());
             String json = explain(rig, origins, "/shop/cart");
             assertEquals("origin-failed", code(json));
-            assertTrue(json.contains("curl -i 'http://127.0.0.1:" + port + "/shop/cart'"), json);
+            assertTrue(json.contains("curl -i 'http://127.0.0.1:1/shop/cart'"), json);
             assertTrue(json.contains("\"outcomes\":[\"error\"]"), json);
             assertEquals("no-route", code(explain(rig, origins, "/other")));
             assertEquals("no-route", code(explain(rig, origins, "/cache/other")));
@@ -426,7 +415,7 @@ class ExplainIT {
                           - { pattern: "shop/**", allow: 10.0.0.0/8, compress: on }
                           - { pattern: "**", origin: "http://localhost", default-ttl: 1m }
                         """);
-        try (EdgeRig rig = start(origins)) {
+        try (VirtualEdge rig = start(origins)) {
             RequestHead question = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
             Explanation explanation =
                     Explanation.of(
@@ -463,14 +452,14 @@ class ExplainIT {
                         "",
                         "xx");
         try (FakeOrigin origin =
-                FakeOrigin.start(
+                FakeOrigin.inMemory(
                         FakeOrigin.each((request, with) ->
                                 with.send(
                                         request.field("Range") != null
                                                 ? part
                                                 : all + "x".repeat(200_000))))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 for (int i = 0; i < 2; i++) {
                     assertEquals("xx", rig.get("/video", "Range", "bytes=0-1").body());
                     String json = explain(rig, origins, "/video");
@@ -484,24 +473,22 @@ class ExplainIT {
     @Test
     void explainsAnOriginThatBreaksOffItsResponse() throws Exception {
         String cut = FakeOrigin.lines("HTTP/1.1 200 OK", FRESH, "Content-Length: 100", "", "hello");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.once(cut))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.once(cut))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 assertThrows(IOException.class, () -> rig.get("/page"));
-                Await.until(
-                        () -> code(explain(rig, origins, "/page")).equals("truncated"),
-                        () -> explain(rig, origins, "/page"));
+                assertEquals("truncated", code(explain(rig, origins, "/page")));
             }
         }
     }
 
     @Test
     void theSuggestedCommandUsesTheSchemeOfTheOrigin() throws Exception {
-        try (FakeOrigin plain = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin plain = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             String address = plain.address().toString().replace("http:", "https:");
             Origins origins =
                     origins("origins: [{ pattern: \"**\", origin: \"" + address + "\" }]");
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 assertEquals(502, rig.get("/page").statusCode());
                 String json = explain(rig, origins, "/page");
                 assertTrue(json.contains("curl -i '" + address + "/page'"), json);
@@ -511,13 +498,13 @@ class ExplainIT {
 
     @Test
     void explainsThatARouteDoesNotAdmitTheVisitor() throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ExplainIT::answer))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins =
                     origins(
                             "origins: [{ pattern: \"**\", allow: 192.0.2.1, origin: \""
                                     + origin.address()
                                     + "\" }]");
-            try (EdgeRig rig = start(origins)) {
+            try (VirtualEdge rig = start(origins)) {
                 assertEquals(403, rig.get("/page").statusCode());
                 assertEquals("restricted", code(explain(rig, origins, "/page")));
             }
@@ -529,9 +516,9 @@ class ExplainIT {
         String expired =
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK", FRESH, "Age: 100", "Content-Length: 5", "", "hello");
-        FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(expired));
+        FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(expired));
         Origins origins = origins(origin);
-        try (EdgeRig rig = start(origins)) {
+        try (VirtualEdge rig = start(origins)) {
             rig.get("/page");
             assertTrue(explain(rig, origins, "/page").contains("the next request checks it"));
             origin.close();
@@ -552,21 +539,13 @@ class ExplainIT {
                         "Sec-WebSocket-Accept: proof",
                         "",
                         "");
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.once(accepted))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.once(accepted))) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = start(origins);
-                    Socket client = new Socket(InetAddress.getLoopbackAddress(), rig.port())) {
-                String request =
-                        FakeOrigin.lines(
-                                "GET /chat HTTP/1.1",
-                                "Host: 127.0.0.1:" + rig.port(),
-                                "Connection: Upgrade",
-                                "Upgrade: websocket",
-                                "Sec-WebSocket-Key: key",
-                                "",
-                                "");
-                client.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-                assertEquals('H', client.getInputStream().read());
+            try (VirtualEdge rig = start(origins)) {
+                String[] upgrade = {
+                    "Connection", "Upgrade", "Upgrade", "websocket", "Sec-WebSocket-Key", "key"
+                };
+                rig.begin("GET", "/chat", "", upgrade);
                 assertEquals("interim", code(explain(rig, origins, "/chat")));
             }
         }
@@ -578,13 +557,11 @@ class ExplainIT {
                 FakeOrigin.always(
                         FakeOrigin.lines(
                                 "HTTP/1.1 200 OK", FRESH, "Content-Length: 9000000", "", "ab"));
-        try (FakeOrigin origin = FakeOrigin.start(script)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Origins origins = origins(origin);
-            try (EdgeRig rig = EdgeRig.start(folder, origins.routes())) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes())) {
                 assertEquals("a", rig.get("/film", "Range", "bytes=0-0").body());
-                Await.until(
-                        () -> code(explain(rig, origins, "/film")).equals("not-read"),
-                        () -> explain(rig, origins, "/film"));
+                assertEquals("not-read", code(explain(rig, origins, "/film")));
             }
         }
     }
@@ -597,18 +574,16 @@ class ExplainIT {
                         "HTTP/1.1 200 OK", FRESH, "Content-Length: " + body.length(), "", body);
         for (boolean isAdmitted : List.of(true, false)) {
             Path own = Files.createDirectory(folder.resolve("" + isAdmitted));
-            try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(response))) {
+            try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response))) {
                 Origins origins = origins(origin);
-                try (EdgeRig rig =
-                        EdgeRig.startKeeping(
+                try (VirtualEdge rig =
+                        VirtualEdge.startKeeping(
                                 own, origins.routes(), words -> keeping(words, isAdmitted))) {
                     String expected = isAdmitted ? "no-room" : "not-admitted";
                     for (int i = 0; i < 6; i++) {
                         assertEquals(body, rig.get("/" + i).body());
                     }
-                    Await.until(
-                            () -> code(explain(rig, origins, "/5")).equals(expected),
-                            () -> explain(rig, origins, "/5"));
+                    assertEquals(expected, code(explain(rig, origins, "/5")));
                 }
             }
         }
