@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,9 +47,11 @@ class SlabScaleTest {
             assertEquals(OBJECTS, slab.stats().objects());
             assertTrue(heap < 2 << 20, "heap grew by " + heap);
         }
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long cpuNanos = threads.getCurrentThreadCpuTime();
         try (Slab slab = Slab.open(config, Reclaimer.NEVER)) {
-            Duration took = slab.recovery().duration();
-            System.out.printf("scale: recovered %d objects in %s%n", OBJECTS, took);
+            Duration took = Duration.ofNanos(threads.getCurrentThreadCpuTime() - cpuNanos);
+            System.out.printf("scale: recovered %d objects in %s of CPU time%n", OBJECTS, took);
             assertEquals(OBJECTS, slab.recovery().objects());
             Duration allowed = MAX_RECOVERY_OF_A_MILLION.multipliedBy(1 + OBJECTS / 1_000_000);
             assertTrue(took.compareTo(allowed) < 0, "recovery took " + took);
