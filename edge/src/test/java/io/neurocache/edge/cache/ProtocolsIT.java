@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginAddress;
@@ -104,6 +105,38 @@ class ProtocolsIT {
                             EdgeRig.routes(new OriginAddress(false, "127.0.0.1", rig.port())));
 
             assertEquals(508, rig.get("/a").statusCode());
+        }
+    }
+
+    @Test
+    void httpAndHttpsAreCachedSeparately() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) ->
+                        with.send(
+                                "https".equals(request.field("X-Forwarded-Proto"))
+                                        ? "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n"
+                                                + "Content-Length: 8\r\n\r\nthe shop"
+                                        : "HTTP/1.1 301 Moved\r\nCache-Control: max-age=600\r\n"
+                                                + "Location: https://x/\r\n"
+                                                + "Content-Length: 0\r\n\r\n"));
+        try (FakeOrigin origin = FakeOrigin.start(script);
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            String host = "127.0.0.1:" + rig.port();
+            assertTrue(rig.ask("GET", host, "/").startsWith("HTTP/1.1 301"));
+            assertEquals("the shop", https(rig, "/"));
+            assertTrue(
+                    rig.ask("GET", host, "/", "X-Forwarded-Proto: https")
+                            .startsWith("HTTP/1.1 301"));
+            assertEquals("the shop", https(rig, "/"));
+            assertEquals(2, origin.requests().size());
+        }
+    }
+
+    private static String https(EdgeRig rig, String path) throws Exception {
+        URI uri = URI.create("https://127.0.0.1:" + rig.port() + path);
+        try (HttpClient client = HttpClient.newBuilder().sslContext(trustAll()).build()) {
+            HttpRequest request = HttpRequest.newBuilder(uri).build();
+            return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
         }
     }
 

@@ -39,7 +39,7 @@ class ExplainTest {
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
     private static final String LIFETIME = "Cache-Control: public, max-age=60";
     private static final String FRESH = "Cache-Control: max-age=60";
-    private static final String OLD = "Last-Modified: Mon, 05 Jan 2026 10:00:00 GMT";
+    private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
 
     /** Reasons that the other tests of this class produce. */
     private static final Set<String> ELSEWHERE =

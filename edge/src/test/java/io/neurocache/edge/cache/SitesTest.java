@@ -15,12 +15,8 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Several sites behind one edge: the fields their origins get, and the isolation of their pages.
  */
-class SitesIT {
+class SitesTest {
     @TempDir Path folder;
 
     private static String ok(String body) {
@@ -45,7 +41,7 @@ class SitesIT {
     }
 
     private static FakeOrigin site(String name) {
-        return FakeOrigin.start(FakeOrigin.always(ok(name)));
+        return FakeOrigin.inMemory(FakeOrigin.always(ok(name)));
     }
 
     private static Rule route(String host, FakeOrigin origin) {
@@ -68,15 +64,6 @@ class SitesIT {
         return Integer.parseInt(response.substring(9, 12));
     }
 
-    private static String https(EdgeRig rig, String path) throws Exception {
-        URI uri = URI.create("https://127.0.0.1:" + rig.port() + path);
-        try (HttpClient client =
-                HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build()) {
-            HttpRequest request = HttpRequest.newBuilder(uri).build();
-            return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -88,8 +75,8 @@ class SitesIT {
     void clientsOfOneSiteCannotSelectResponsesOfAnother(String target) throws Exception {
         try (FakeOrigin blog = site("blog");
                 FakeOrigin bank = site("bank");
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(
                                         List.of(
@@ -104,8 +91,9 @@ class SitesIT {
     @Test
     void aHostThatARouteNamesKeepsItsPaths() throws Exception {
         try (FakeOrigin blog = site("blog");
-                EdgeRig rig =
-                        EdgeRig.start(folder, new Routes(List.of(route("blog.example", blog))))) {
+                VirtualEdge rig =
+                        VirtualEdge.start(
+                                folder, new Routes(List.of(route("blog.example", blog))))) {
             for (String path : List.of("/admin/", "/ui/a.js", "/health")) {
                 assertEquals("blog", body(rig.ask("GET", "blog.example:8080", path)));
                 assertNotEquals("blog", body(rig.ask("GET", "localhost", path)));
@@ -117,8 +105,8 @@ class SitesIT {
     void theHostDoesNotSelectAnObjectUnderCache() throws Exception {
         try (FakeOrigin blog = site("blog");
                 FakeOrigin common = site("common");
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(
                                         List.of(route("blog.example", blog), route("", common))))) {
@@ -134,7 +122,7 @@ class SitesIT {
     @Test
     void onlyTheEdgeSetsTheForwardedFields() throws Exception {
         try (FakeOrigin origin = site("shop");
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             String[] lies = {
                 "Forwarded: for=192.0.2.1;proto=https",
                 "X-Forwarded-For: 192.0.2.1",
@@ -165,34 +153,13 @@ class SitesIT {
     @Test
     void aRouteCanSendTheOriginsOwnHost() throws Exception {
         try (FakeOrigin origin = site("mirror");
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder, new Routes(List.of(route("", origin, false, List.of()))))) {
             rig.ask("GET", "shop.example", "/");
             Conversation.Request asked = origin.requests().getFirst();
             assertEquals(origin.address().authority(), asked.field("Host"));
             assertEquals("shop.example", asked.field("X-Forwarded-Host"));
-        }
-    }
-
-    @Test
-    void httpAndHttpsAreCachedSeparately() throws Exception {
-        FakeOrigin.Script script =
-                FakeOrigin.each((request, with) ->
-                        with.send(
-                                "https".equals(request.field("X-Forwarded-Proto"))
-                                        ? ok("the shop")
-                                        : "HTTP/1.1 301 Moved\r\nCache-Control: max-age=600\r\n"
-                                                + "Location: https://x/\r\n"
-                                                + "Content-Length: 0\r\n\r\n"));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
-            String host = "127.0.0.1:" + rig.port();
-            assertEquals(301, status(rig.ask("GET", host, "/")));
-            assertEquals("the shop", https(rig, "/"));
-            assertEquals(301, status(rig.ask("GET", host, "/", "X-Forwarded-Proto: https")));
-            assertEquals("the shop", https(rig, "/"));
-            assertEquals(2, origin.requests().size());
         }
     }
 
@@ -211,8 +178,9 @@ class SitesIT {
                                         + port
                                         + "/docs/\r\nContent-Length: 0\r\n\r\n"));
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.1"));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route("", origin)), here))) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, new Routes(List.of(route("", origin)), here))) {
             port.set(origin.address().port());
             for (String method : List.of("GET", "GET", "POST")) {
                 String redirect =
@@ -229,7 +197,8 @@ class SitesIT {
     void aTrustedProxySetsTheSchemeAndAddress() throws Exception {
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.1"));
         try (FakeOrigin origin = site("shop");
-                EdgeRig rig = EdgeRig.start(folder, new Routes(List.of(route("", origin)), here))) {
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, new Routes(List.of(route("", origin)), here))) {
             String[] said = {"X-Forwarded-Proto: https", "X-Forwarded-For: 192.0.2.1"};
             rig.ask("GET", "shop.example", "/", said);
             rig.ask("GET", "shop.example", "/");
@@ -245,7 +214,7 @@ class SitesIT {
     @ValueSource(strings = {"shop.example:80", "SHOP.example", "shop.example.", "shop.example:"})
     void theSpellingOfAHostDoesNotMatter(String spelled) throws Exception {
         try (FakeOrigin origin = site("shop");
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.ask("GET", "shop.example", "/p");
             rig.ask("GET", spelled, "/p");
             assertEquals(1, origin.requests().size());
@@ -268,8 +237,9 @@ class SitesIT {
             throws Exception {
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.0/8"));
         try (FakeOrigin origin = site("blog");
-                EdgeRig rig =
-                        EdgeRig.start(folder, new Routes(List.of(route("", origin, true, here))))) {
+                VirtualEdge rig =
+                        VirtualEdge.start(
+                                folder, new Routes(List.of(route("", origin, true, here))))) {
             rig.ask("GET", "blog.example", "/a/b");
             rig.ask("GET", "other.example", "/a/b");
             assertEquals(200, status(rig.ask(method, "blog.example", target)));
@@ -283,8 +253,8 @@ class SitesIT {
     void aRejectedPurgeMethodReachesNoSite() throws Exception {
         List<AddressRange> here = List.of(AddressRange.parse("127.0.0.1"));
         try (FakeOrigin origin = site("blog");
-                EdgeRig rig =
-                        EdgeRig.start(
+                VirtualEdge rig =
+                        VirtualEdge.start(
                                 folder,
                                 new Routes(
                                         List.of(
@@ -303,8 +273,8 @@ class SitesIT {
     @Test
     void aRouteOfASiteCanTurnCachingOffForACookie() throws Exception {
         try (FakeOrigin origin = site("shop");
-                EdgeRig rig =
-                        EdgeRig.start(folder, new Routes(shop(origin), List.of(), List.of()))) {
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, new Routes(shop(origin), List.of(), List.of()))) {
             String cookie = "Cookie: theme=dark; session=1";
             assertEquals("shop", body(rig.ask("GET", "shop.example", "/p", cookie)));
             String passed = rig.ask("GET", "shop.example", "/p", cookie);
@@ -337,8 +307,8 @@ class SitesIT {
                                 request.field("Accept-Encoding") == null
                                         ? ok("plain")
                                         : compressed));
-        try (FakeOrigin origin = FakeOrigin.start(script);
-                EdgeRig rig = EdgeRig.start(folder, origin)) {
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             for (String accepted :
                     List.of(
                             "gzip, deflate, br, zstd",
