@@ -1,25 +1,34 @@
 package io.neurocache.neurod.process;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +42,7 @@ final class NeurodCluster implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(90);
     private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
     private static final long POLL_NANOS = 10_000_000;
+    private static final Pattern FILLER = Pattern.compile("detail=fill-([0-9]+)");
 
     private final Path folder;
     private final Ground ground;
@@ -41,6 +51,7 @@ final class NeurodCluster implements AutoCloseable {
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final List<NeurodProcess> nodes = new ArrayList<>();
     private final List<NeurodProcess> allEver = new ArrayList<>();
+    private int warmUps;
 
     private NeurodCluster(Path folder, Ground ground, List<String> options) throws IOException {
         this.folder = folder;
@@ -246,6 +257,40 @@ final class NeurodCluster implements AutoCloseable {
                 fail("timeout after " + DEADLINE + ": " + what.get() + "; the logs:\n" + logs());
             }
             LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /**
+     * Lets each edge fetch from all others, which takes an origin for {@code /warm/**}. A first
+     * connection may take longer than an edge waits for a peer.
+     */
+    void connectPeers() throws IOException, InterruptedException {
+        for (int node = 0; node < size(); node++) {
+            // Each event loop has its own connections to peers, and gets new clients in turn.
+            for (int loop = 0; loop < Runtime.getRuntime().availableProcessors(); loop++) {
+                try (HttpClient client = HttpClient.newHttpClient()) {
+                    connectPeers(node, client);
+                }
+            }
+        }
+    }
+
+    private void connectPeers(int node, HttpClient client)
+            throws IOException, InterruptedException {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        Set<String> reached = new HashSet<>(Set.of(Integer.toString(node + 1)));
+        while (reached.size() < size()) {
+            assertTrue(System.nanoTime() - end < 0, this::logs);
+            HttpRequest request =
+                    HttpRequest.newBuilder(node(node).uri("/cache/warm/" + warmUps++))
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .build();
+            Matcher filler =
+                    FILLER.matcher(EdgeRig.status(client.send(request, BodyHandlers.discarding())));
+            if (!filler.find() || !reached.add(filler.group(1))) {
+                // Few objects, so that they do not fill the slab while an edge backs off.
+                LockSupport.parkNanos(10 * POLL_NANOS);
+            }
         }
     }
 

@@ -36,28 +36,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients of three edges request the same uncached objects in different orders. The origin must get
- * one request per object.
- *
- * <p>An edge whose peer does not respond in time fetches an object itself, and so does one that
- * lost its lease. Both happen if the machine is too busy to run all processes, so such a round is
- * repeated with other objects.
+ * Clients of three edges request the same uncached objects in different orders, each order on all
+ * edges at once. The origin must get one request per object.
  *
  * <p>{@code -Dfetch.clients=300 -Dfetch.objects=1000} increases the load, {@code
  * -Dfetch.origin-ms=20} the latency of the origin.
  */
 class OneFetchSlowIT {
     private static final int NODES = 3;
-    private static final int WARM_UPS = 30;
-    private static final int MAX_ROUNDS = 10;
 
     /** A thousand objects fit into the slab, because evicted ones would be fetched again. */
     private static final int BODY_BYTES = 8 * 1024;
 
     private static final Pattern SOURCE = Pattern.compile("detail=(peer|fill)-[0-9]+");
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final int clients = Integer.getInteger("fetch.clients", 30);
+    private final int clients = Integer.getInteger("fetch.clients", 9);
     private final int objects = Integer.getInteger("fetch.objects", 150);
     private final long originNanos =
             TimeUnit.MILLISECONDS.toNanos(Long.getLong("fetch.origin-ms", 20));
@@ -82,17 +76,10 @@ class OneFetchSlowIT {
                             "origins:\n  - { pattern: \"**\", origin: \"" + address + "\" }\n");
             try (NeurodCluster cluster =
                     NeurodCluster.start(folder, NODES, "--origins", routes.toString())) {
-                awaitPeers(cluster);
-                warmUp(cluster);
-                int round = 0;
-                long disturbances;
-                do {
-                    fetches.clear();
-                    disturbances = disturbances(cluster);
-                    ask(cluster, "/cold-" + ++round + '/');
-                    disturbances = disturbances(cluster) - disturbances;
-                    assertEquals(objects, fetches.size());
-                } while (disturbances > 0 && round < MAX_ROUNDS);
+                cluster.connectPeers();
+                fetches.clear();
+                ask(cluster, "/cold/");
+                assertEquals(objects, fetches.size());
                 report(cluster);
                 int most = Collections.max(fetches.values());
                 assertEquals(1, most, () -> "repeated requests: " + repeated() + cluster.logs());
@@ -132,37 +119,6 @@ class OneFetchSlowIT {
         return body;
     }
 
-    /**
-     * Waits until the edges know each other, because only then one is chosen to fetch an object.
-     */
-    private static void awaitPeers(NeurodCluster cluster) throws Exception {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        for (int i = 0; i < NODES; i++) {
-            while (metric(cluster.node(i), "peers") < NODES - 1) {
-                assertTrue(System.nanoTime() - end < 0, cluster::logs);
-                LockSupport.parkNanos(20_000_000);
-            }
-        }
-    }
-
-    /** The first fetches of a new process take longer than other edges wait. */
-    private void warmUp(NeurodCluster cluster) throws Exception {
-        for (int i = 0; i < WARM_UPS; i++) {
-            for (int node = 0; node < NODES; node++) {
-                assertEquals(200, cluster.node(node).get("/cache/warm/" + i).statusCode());
-            }
-        }
-    }
-
-    /** Returns how often an edge could not use a peer or its own copy. */
-    private static long disturbances(NeurodCluster cluster) throws Exception {
-        long all = 0;
-        for (int i = 0; i < NODES; i++) {
-            all += metric(cluster.node(i), "peer_failures") + metric(cluster.node(i), "unleased");
-        }
-        return all;
-    }
-
     private static long metric(NeurodProcess node, String name) throws Exception {
         String metrics = new String(node.send("GET", "/metrics.json", new byte[0]).body(), UTF_8);
         Matcher found = Pattern.compile('"' + name + "\":\\s*([0-9]+)").matcher(metrics);
@@ -181,7 +137,7 @@ class OneFetchSlowIT {
             for (int i = 0; i < clients; i++) {
                 HttpClient connection = connections.get(i % NODES);
                 int port = cluster.node(i % NODES).port();
-                long seed = i;
+                long seed = i / NODES;
                 asking.add(
                         threads.submit(() -> {
                             client(connection, port, seed, directory);
@@ -229,13 +185,19 @@ class OneFetchSlowIT {
     @SuppressWarnings("SystemOut")
     private void report(NeurodCluster cluster) throws Exception {
         long fromPeers = 0;
+        long failures = 0;
+        long unleased = 0;
         for (int i = 0; i < NODES; i++) {
             fromPeers += metric(cluster.node(i), "bytes_to_peers");
+            failures += metric(cluster.node(i), "peer_failures");
+            unleased += metric(cluster.node(i), "unleased");
         }
         int all = fetches.values().stream().mapToInt(Integer::intValue).sum();
         System.out.printf(
                 "%d clients, %d objects: %.3f fetches an object, %d bytes from peers%n",
                 clients, objects, all / (double) objects, fromPeers);
+        System.out.printf(
+                "%d failures of peers, %d requests without a lease%n", failures, unleased);
         waits.forEach((giver, nanos) -> {
             long[] sorted = nanos.stream().mapToLong(Long::longValue).sorted().toArray();
             System.out.printf(

@@ -48,15 +48,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(2)
 class PredictionSlowIT {
     private static final Pattern PAGE = Pattern.compile("/p(\\d+)\\.html");
-    private static final int COLD_PAGES = 20;
+
     private static final int WARM_PAGES = 60;
     private static final int PAGES = 80;
 
     /** A busy node that has just started skips some predictions. */
     private static final int SOME = 8;
-
-    /** Images of 60 that two edges may have fetched. Three uncoordinated edges would fetch 180. */
-    private static final int MAX_DUPLICATES = 3;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -97,7 +94,7 @@ class PredictionSlowIT {
         String text = isPage ? "<img src=\"i" + page.group(1) + ".png\">" : path;
         byte[] body = text.getBytes(UTF_8);
         exchange.getResponseHeaders().set("Content-Type", isPage ? "text/html" : "image/png");
-        String life = path.startsWith("/short") ? "max-age=3" : "max-age=600";
+        String life = path.startsWith("/short") ? "max-age=20" : "max-age=600";
         exchange.getResponseHeaders().set("Cache-Control", life);
         exchange.sendResponseHeaders(200, body.length);
         exchange.getResponseBody().write(body);
@@ -158,11 +155,9 @@ class PredictionSlowIT {
                         data, "--origins", routes.toString(), "--prefetch", "thrifty")) {
             int ahead = visit(node, "");
             assertTrue(ahead >= SOME, ahead + " of 20 images were prefetched");
-            assertTrue(
-                    comesTrue(() -> useful(node) >= SOME),
-                    () -> useful(node) + " useful prefetches");
-            assertTrue(comesTrue(() -> metric(node, "links") >= PAGES));
-            assertTrue(comesTrue(() -> metric(node, "recorded") == 2 * PAGES));
+            node.await(() -> useful(node) >= SOME, "useful prefetches");
+            node.await(() -> metric(node, "links") >= PAGES, "all links");
+            node.awaitMetric("recorded", 2 * PAGES);
             assertEquals(0, node.stop());
             assertEquals(List.of(), node.complaints());
         }
@@ -208,7 +203,7 @@ class PredictionSlowIT {
                     isHit(visitor, node, "/i" + page + ".png");
                 }
             }
-            assertTrue(comesTrue(() -> metric(node, "links") >= PAGES));
+            node.await(() -> metric(node, "links") >= PAGES, "all links");
             assertEquals(0, metric(node, "prefetch_hits"));
         }
     }
@@ -218,27 +213,22 @@ class PredictionSlowIT {
         try (NeurodCluster cluster =
                 NeurodCluster.start(
                         folder, 3, "--origins", routes.toString(), "--prefetch", "thrifty")) {
-            for (int node = 0; node < 3; node++) {
-                // Until the edges know each other, none is chosen to fetch an object.
-                NeurodProcess each = cluster.node(node);
-                each.await(() -> metric(each, "peers") == 2, "two peers");
-            }
+            cluster.connectPeers();
             for (int node = 0; node < 3; node++) {
                 int ahead = visit(cluster.node(node), "/cache");
                 // The second and third edge learn about images that a peer already has.
                 assertTrue(node > 0 || ahead >= SOME, ahead + " of 20 images were prefetched");
             }
-            // If an edge is too busy to respond quickly, its peers use the origin instead.
+
             Map<String, Integer> more = new TreeMap<>();
-            for (int page = COLD_PAGES; page < PAGES; page++) {
+            for (int page = 0; page < PAGES; page++) {
                 String image = "/i" + page + ".png";
                 int times = fetches.getOrDefault(image, 0);
                 if (times != 1) {
                     more.put(image, times);
                 }
             }
-            assertTrue(more.size() <= MAX_DUPLICATES, () -> "fetched repeatedly: " + more);
-            assertTrue(more.values().stream().allMatch(times -> times == 2), more::toString);
+            assertEquals(Map.of(), more, "not fetched exactly once");
         }
     }
 
@@ -253,17 +243,13 @@ class PredictionSlowIT {
                                 "thrifty");
                 HttpClient visitor = visitor(1);
                 HttpClient other = visitor(2)) {
-            int misses = isHit(other, node, "/short.png") ? 0 : 1;
-            long end = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-            while (System.nanoTime() - end < 0) {
-                misses += isHit(visitor, node, "/short.png") ? 0 : 1;
-                LockSupport.parkNanos(20_000_000);
+            assertFalse(isHit(other, node, "/short.png"));
+            long staleNanos = System.nanoTime() + Duration.ofSeconds(21).toNanos();
+            while (System.nanoTime() - staleNanos < 0) {
+                assertTrue(isHit(visitor, node, "/short.png"), "it has become stale");
+                LockSupport.parkNanos(100_000_000);
             }
-            int fetched = fetches.getOrDefault("/short.png", 0);
-            // Without refreshing ahead, each fetch is a miss. A busy machine may add one.
-            assertTrue(misses <= 2, misses + " misses, fetched " + fetched + " times");
-            assertTrue(
-                    fetched >= 4, "fetched " + fetched + " times in 10 s with a lifetime of 3 s");
+            assertEquals(2, fetches.get("/short.png"));
         }
     }
 
@@ -289,7 +275,7 @@ class PredictionSlowIT {
                 awaitModel(cluster.node(node), "ranker+gpt-" + name.substring(0, 12));
             }
             visit(cluster.node(2), "/cache");
-            assertTrue(comesTrue(() -> metric(cluster.node(2), "gpt_answers") > 0));
+            cluster.await(() -> metric(cluster.node(2), "gpt_answers") > 0, () -> "GPT answers");
             client.del(ModelNames.ACTIVE_KEY);
             for (int node = 0; node < 3; node++) {
                 awaitModel(cluster.node(node), "ranker");
