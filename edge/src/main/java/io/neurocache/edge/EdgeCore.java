@@ -12,6 +12,7 @@ import io.neurocache.edge.cache.Prefetcher;
 import io.neurocache.edge.cache.Responder;
 import io.neurocache.edge.cache.StoredObjectInspector;
 import io.neurocache.edge.cache.SyntheticResponses;
+import io.neurocache.edge.cache.UploadLookup;
 import io.neurocache.edge.cache.UrlExplainer;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.client.OriginClient;
@@ -37,6 +38,7 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.reporting.CatalogReporter;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.traffic.TrafficRecorder;
@@ -50,12 +52,7 @@ import io.neurocache.slab.SlabMap;
 import io.neurocache.slab.SlabStats;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +80,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Compressor compressor;
     private final ActiveFills activeFills;
     private final PassThrough passThrough;
+    private final StagedPutResolver resolver;
     private final Cache cache;
     private final StoredObjectInspector inspector;
     private final Prefetcher prefetcher;
@@ -194,6 +192,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         cluster,
                         counters,
                         clock);
+        resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
         cache =
                 new Cache(
                         objects,
@@ -201,6 +200,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         upstreams,
                         activeFills,
                         missHandler,
+                        new UploadLookup(objects, resolver, cluster, objectCatalog, clock),
                         passThrough,
                         responder,
                         responses,
@@ -221,6 +221,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         objectApi =
                 new ObjectApi(
                         objects,
+                        resolver,
+                        upstreams,
                         cluster,
                         objectCatalog,
                         this::names,
@@ -242,6 +244,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.replaceKey(key);
 
         objects.startScrubber();
+        resolver.start();
         isServing = true;
         return handler(accessControl, operations);
     }
@@ -259,32 +262,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 responses,
                 accessControl,
                 operations);
-    }
-
-    /**
-     * Resolves PUTs that were in progress when the previous process ended: publishes those that the
-     * cluster committed. Any that stay undecided are resolved in the background after {@link
-     * #startReporting}. Call it before {@link #serve}, while the node holds a lease.
-     *
-     * @return whether the catalog replied in time
-     */
-    public boolean resolveStagedPuts(Duration atMost) throws InterruptedException {
-        List<String> keys = objects.stagedPuts().beginResolving();
-        if (keys.isEmpty()) {
-            return true;
-        }
-        CompletableFuture<List<ObjectCatalog.Known>> reply = new CompletableFuture<>();
-        objectCatalog.locate(keys, reply::complete);
-        try {
-            List<ObjectCatalog.Known> known = reply.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
-            objects.stagedPuts().resolve(known, cluster.activePurges());
-            return true;
-        } catch (TimeoutException e) {
-            objects.stagedPuts().cancelResolving();
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the catalog failed the request", e);
-        }
     }
 
     /**
@@ -452,6 +429,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     public void close() throws IOException {
         gate.close();
         compressor.close();
+        resolver.close();
 
         CatalogReporter reporter = catalogReporter;
         if (reporter != null) {

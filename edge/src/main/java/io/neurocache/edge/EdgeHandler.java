@@ -19,6 +19,7 @@ import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
@@ -213,6 +214,11 @@ final class EdgeHandler implements ExchangeHandler {
             return;
         }
         String key = CacheKey.canonical(name);
+        UploadStep step = UploadStep.of(request.fields());
+        if (step != null && request.isRead()) {
+            handleUploadStep(exchange, key, step);
+            return;
+        }
         switch (request.method()) {
             case "GET", "HEAD" -> {
                 CacheRequest cacheRequest =
@@ -231,6 +237,17 @@ final class EdgeHandler implements ExchangeHandler {
             }
             case "OPTIONS" -> responses.empty(exchange, 204, allow());
             default -> responses.text(exchange, 405, "Use one of " + OBJECT_METHODS + ".", allow());
+        }
+    }
+
+    /** Handles a request of a peer for an upload, to which no route applies here. */
+    private void handleUploadStep(Exchange exchange, String key, UploadStep step) {
+        CacheRequest cacheRequest =
+                CacheRequest.ofKey(Routes.NONE, exchange.request(), key, activeFills.lastNumber());
+        switch (step.kind()) {
+            case READ -> cache.serve(exchange, cacheRequest);
+            case READ_STAGED -> cache.serveStaged(exchange, cacheRequest, step.version());
+            case COPY, PUBLISH, DROP -> objectApi.hold(exchange, key, step);
         }
     }
 

@@ -343,7 +343,7 @@ class NeuroctlIT {
     void cachedObjectsAreListed() throws IOException {
         CacheObject object = new CacheObject(1234, ByteString.wrap(new byte[32]), 60);
         CacheEntry entry =
-                new CacheEntry(ByteString.utf8("img/a"), object, 7, 9, 8, 0, new int[] {1, 3});
+                new CacheEntry(ByteString.utf8("img/a"), object, 7, 9, 8, 0, 0, new int[] {1, 3});
         Function<Request, Reply> replies =
                 r ->
                         r instanceof EdgeRequest.Entries wanted
@@ -383,7 +383,7 @@ class NeuroctlIT {
         List<CacheEntry> all = new ArrayList<>();
         for (int i = 0; i < 25_000; i++) {
             ByteString key = ByteString.utf8("k%05d".formatted(i));
-            all.add(new CacheEntry(key, object, i * 7919L % 25_000, 9, 8, 0, new int[] {2}));
+            all.add(new CacheEntry(key, object, i * 7919L % 25_000, 9, 8, 0, 0, new int[] {2}));
         }
         Function<Request, Reply> replies =
                 r -> {

@@ -53,6 +53,7 @@ class NodeCommandsIT {
                     9,
                     8,
                     0,
+                    0,
                     new int[] {1});
 
     @TempDir Path folder;

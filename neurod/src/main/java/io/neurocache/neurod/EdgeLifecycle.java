@@ -88,8 +88,7 @@ final class EdgeLifecycle {
 
     /**
      * If objects were recovered, waits briefly for a lease, so that the first requests can be
-     * served from the cache. Then publishes PUTs that a crash interrupted, before clients can
-     * request them.
+     * served from the cache.
      */
     static void awaitLease(Edge edge, RaftCluster cluster) {
         if (edge.recovery().objects() == 0) {
@@ -100,13 +99,6 @@ final class EdgeLifecycle {
                     cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE)
                             ? "no lease yet: cached responses are served for stale-when-partitioned"
                             : "no lease yet: cached responses are fetched again");
-        }
-        try {
-            if (cluster.isLeased(cluster.appliedIndex()) && !edge.resolveStagedPuts(LEASE_WAIT)) {
-                LOG.info("interrupted PUTs will be resolved in the background");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -12,7 +12,7 @@ import io.neurocache.base.InvariantViolation;
  *   8 key hash, 128 bit                         72 retired: chain of slots that commit released
  *  24 body length 40 | meta length 24            80 heir: handle of the object that owns the body
  *  32 stored-at millis 48 | key length 16        88 last access, s (survives) | verified at, s
- *  40 head slot offset / 16, 40 | extents 24     96 four words of the eviction policy
+ *  40 kept 1 | head slot / 16, 39 | extents 24     96 four words of the eviction policy
  *  48 CRC of the whole body 32 | of the head 32
  *  56 commit word: keyed hash of bytes 0 to 56
  * </pre>
@@ -54,6 +54,7 @@ final class Descriptors {
 
     private static final int LINE_WORDS = 7;
     private static final int HEAD_UNIT_SHIFT = 4;
+    private static final long KEPT = Long.MIN_VALUE;
     private static final long FREE = 0;
     private static final long WRITING = 1;
     private static final long LIVE = 2;
@@ -254,6 +255,15 @@ final class Descriptors {
         mappedMemory.putLong(offset + HEAD, head >>> HEAD_UNIT_SHIFT << 24 | extents);
     }
 
+    /** Marks the object as one to evict last. Follows {@link #writeHead}. */
+    void writeKept(long offset) {
+        mappedMemory.putLong(offset + HEAD, mappedMemory.getLong(offset + HEAD) | KEPT);
+    }
+
+    boolean isKept(long offset) {
+        return (mappedMemory.getLong(offset + HEAD) & KEPT) != 0;
+    }
+
     void writeChecksums(long offset, int headCrc, int bodyCrc) {
         mappedMemory.putLong(offset + CHECKSUMS, ((long) bodyCrc << 32) | (headCrc & 0xffff_ffffL));
     }
@@ -324,7 +334,7 @@ final class Descriptors {
 
     /** Returns the offset of the head slot; 0 if there is none yet. */
     long head(long offset) {
-        return mappedMemory.getLong(offset + HEAD) >>> 24 << HEAD_UNIT_SHIFT;
+        return (mappedMemory.getLong(offset + HEAD) & ~KEPT) >>> 24 << HEAD_UNIT_SHIFT;
     }
 
     /** Returns the number of body extents; 0 if the body is in the head slot. */

@@ -42,6 +42,7 @@ final class ObjectStore {
     private final AtomicLong sequence = new AtomicLong();
     private final AtomicLong generation = new AtomicLong();
     private final LongAdder payloadBytes = new LongAdder();
+    private final LongAdder keptBytes = new LongAdder();
 
     ObjectStore(MappedMemory mappedMemory, Geometry geometry, Superblock.Reading.Valid superblock) {
         this.mappedMemory = mappedMemory;
@@ -71,8 +72,22 @@ final class ObjectStore {
         return payloadBytes.sum();
     }
 
-    void countPayload(long bytes) {
-        payloadBytes.add(bytes);
+    /** Counts an object that was added (1) or removed (-1). */
+    void count(long descriptor, int sign) {
+        long bytes =
+                descriptors.keyLength(descriptor)
+                        + descriptors.metaLength(descriptor)
+                        + descriptors.bodyLength(descriptor);
+        payloadBytes.add(sign * bytes);
+        if (descriptors.isKept(descriptor)) {
+            keptBytes.add(sign * (bytes + Descriptors.BYTES));
+        }
+    }
+
+    /** See {@link Slab#isSpared}. */
+    boolean isSpared(long handle) {
+        return descriptors.isKept(descriptors.offset(handle))
+                && keptBytes.sum() <= geometry.dataBytes() / 2;
     }
 
     void startSequence(long first) {
@@ -208,7 +223,7 @@ final class ObjectStore {
         } finally {
             lock.unlock();
         }
-        payloadBytes.add(payload(handle));
+        count(descriptors.offset(handle), 1);
         try {
             notifyKeyAdded(handle);
         } finally {
@@ -249,6 +264,9 @@ final class ObjectStore {
             }
             descriptors.writeHead(
                     descriptor, head, sharesBody ? descriptors.extents(oldDescriptor) : 0);
+            if (descriptors.isKept(oldDescriptor)) {
+                descriptors.writeKept(descriptor);
+            }
             commitAndPublish(handle);
             if (keepsKey) {
                 index.replace(low, Descriptors.id(old), Descriptors.id(handle));
@@ -273,7 +291,7 @@ final class ObjectStore {
             second.unlock();
             first.unlock();
         }
-        payloadBytes.add(payload(handle));
+        count(descriptors.offset(handle), 1);
         try {
             notifyKeyAdded(handle);
         } finally {
@@ -450,7 +468,7 @@ final class ObjectStore {
     }
 
     private void afterUnlink(long handle) {
-        payloadBytes.add(-payload(handle));
+        count(descriptors.offset(handle), -1);
         try {
             notifyKeyRemoved(handle);
             notifyRemoved(Descriptors.id(handle));
@@ -481,16 +499,6 @@ final class ObjectStore {
         for (ObjectListener listener : listeners) {
             listener.removed(id);
         }
-    }
-
-    private long payload(long handle) {
-        return payloadAt(descriptors.offset(handle));
-    }
-
-    long payloadAt(long descriptor) {
-        return descriptors.keyLength(descriptor)
-                + descriptors.metaLength(descriptor)
-                + descriptors.bodyLength(descriptor);
     }
 
     private ReentrantLock stripe(long hashLow) {

@@ -16,6 +16,9 @@ final class PageDrain {
     private static final int SAMPLES = 16;
     private static final int MAX_CANDIDATES = 64;
 
+    /** Only further ones may have spared objects, which could otherwise block every page. */
+    private static final int MAX_SPARING_CANDIDATES = 48;
+
     private final ObjectStore store;
     private final PageAllocator pages;
     private final Descriptors descriptors;
@@ -30,7 +33,7 @@ final class PageDrain {
     boolean drainOne() {
         for (int i = 0; i < MAX_CANDIDATES; i++) {
             int page = emptiest(Math.max(1, SAMPLES >> Math.min(i / 2, Integer.SIZE - 1)));
-            if (page >= 0 && isDrainable(page)) {
+            if (page >= 0 && isDrainable(page, i < MAX_SPARING_CANDIDATES)) {
                 drain(page);
                 return true;
             }
@@ -61,13 +64,16 @@ final class PageDrain {
         return pages.isAssigned(page) && pages.classOfPage(page) != SizeClasses.DESCRIPTOR;
     }
 
-    private boolean isDrainable(int page) {
+    private boolean isDrainable(int page, boolean spares) {
         boolean[] drainable = {true};
         pages.forEachUsed(
                 page,
                 slot -> {
                     long handle = drainable[0] ? retainOwner(slot) : Slab.NONE;
-                    drainable[0] &= handle != Slab.NONE && isUnread(handle);
+                    drainable[0] &=
+                            handle != Slab.NONE
+                                    && isUnread(handle)
+                                    && !(spares && store.isSpared(handle));
                     if (handle != Slab.NONE) {
                         store.release(handle);
                     }

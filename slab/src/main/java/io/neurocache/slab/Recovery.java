@@ -124,7 +124,7 @@ final class Recovery {
             drop(descriptor);
             return;
         }
-        store.countPayload(store.payloadAt(descriptor));
+        store.count(descriptor, 1);
     }
 
     private boolean claimExtents(long descriptor) {

@@ -290,6 +290,15 @@ public final class Slab implements AutoCloseable {
         store.repairOwners(handle);
     }
 
+    /**
+     * Returns whether others should be evicted first: its writer called {@link SlabWriter#keep},
+     * and such objects fill at most half of the slab. The mark survives restarts and new meta
+     * bytes.
+     */
+    public boolean isSpared(long handle) {
+        return store.isSpared(handle);
+    }
+
     /** Returns when the object was written, in milliseconds since the epoch. */
     public long storedAtMillis(long handle) {
         return store.descriptors.storedAtMillis(at(handle));

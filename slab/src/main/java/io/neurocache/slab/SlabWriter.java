@@ -39,6 +39,7 @@ public final class SlabWriter {
     private final Body body;
 
     private long inlineSlot;
+    private boolean isKept;
     private Phase phase = Phase.WRITING;
 
     SlabWriter(
@@ -128,6 +129,11 @@ public final class SlabWriter {
     /** Returns the CRC-32C of the bytes written so far. */
     public int checksum() {
         return body.checksum();
+    }
+
+    /** Marks the object as one that cannot be fetched again, see {@link Slab#isSpared}. */
+    public void keep() {
+        isKept = true;
     }
 
     /** Returns the number of extents so far. */
@@ -285,6 +291,9 @@ public final class SlabWriter {
         store.describe(handle, head, description, millis);
         long descriptor = store.descriptors.offset(handle);
         store.descriptors.writeHead(descriptor, head, table.length);
+        if (isKept) {
+            store.descriptors.writeKept(descriptor);
+        }
         int seconds = (int) (millis / 1000);
         store.descriptors.verifiedAtSeconds(descriptor, seconds);
         store.descriptors.lastAccessSeconds(descriptor, seconds);

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.cache.UploadLookup.Result;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
@@ -10,8 +11,8 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.fill.StaleResponse.Fallback;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.MissReason;
 import io.neurocache.edge.rules.CacheControl;
@@ -22,6 +23,7 @@ import io.neurocache.edge.rules.Reuse;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
@@ -46,6 +48,8 @@ public final class Cache {
     private final ResponseStore store;
     private final Variants variants;
     private final Scrubber scrubber;
+    private final StagedPuts stagedPuts;
+    private final UploadLookup uploadLookup;
     private final Cluster cluster;
     private final UpstreamSelector upstreams;
     private final ActiveFills activeFills;
@@ -70,6 +74,7 @@ public final class Cache {
             UpstreamSelector upstreams,
             ActiveFills activeFills,
             MissHandler missHandler,
+            UploadLookup uploadLookup,
             PassThrough passThrough,
             Responder responder,
             SyntheticResponses syntheticResponses,
@@ -80,6 +85,8 @@ public final class Cache {
         this.store = objects.store();
         this.variants = objects.variants();
         this.scrubber = objects.scrubber();
+        this.stagedPuts = objects.stagedPuts();
+        this.uploadLookup = uploadLookup;
         this.cluster = cluster;
         this.upstreams = upstreams;
         this.activeFills = activeFills;
@@ -102,6 +109,30 @@ public final class Cache {
         } else {
             counters.peerRequests.increment();
             serveWhenCaughtUp(exchange, cacheRequest.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
+        }
+    }
+
+    /** Sends a staged upload to the peer that makes its second copy. */
+    public void serveStaged(Exchange exchange, CacheRequest cacheRequest, long version) {
+        long handle = stagedPuts.acquire(cacheRequest.key(), version);
+        StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
+        if (head == null) {
+            release(handle);
+            syntheticResponses.noOrigin(exchange);
+            return;
+        }
+        SelectedResponse response = SelectedResponse.published(store, handle, head, Fields.EMPTY);
+        responder.send(
+                exchange,
+                cacheRequest.peer(),
+                response,
+                new CacheStatus.Hit(0, ""),
+                counters.bytesToPeers);
+    }
+
+    private void release(long handle) {
+        if (handle != Slab.NONE) {
+            store.slab().release(handle);
         }
     }
 
@@ -138,9 +169,7 @@ public final class Cache {
                         cacheRequest.head().fields());
         StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
         if (head == null) {
-            if (handle != Slab.NONE) {
-                store.slab().release(handle);
-            }
+            release(handle);
             missAbsent(exchange, cacheRequest, attempts);
         } else {
             handleFound(
@@ -374,20 +403,62 @@ public final class Cache {
     }
 
     private void miss(Exchange exchange, CacheRequest cacheRequest, int attempts) {
-        RequestHead request = cacheRequest.head();
-        CacheControl.Request directives = CacheControl.ofRequest(request.fields());
-        if (!Reuse.mayForward(directives, RouteRules.reuse(cacheRequest, directives))) {
-            syntheticResponses.onlyIfCached(exchange);
-        } else if (cacheRequest.route() == null && !mayAskPeers(cacheRequest)) {
-            syntheticResponses.noOrigin(exchange);
-        } else if (cacheRequest.route() != null && passThrough.takes(request, cacheRequest)) {
-            passThrough.forward(exchange, cacheRequest, CacheStatus.Reason.URI_MISS);
-        } else {
-            missHandler.fetch(exchange, cacheRequest, attempts, null, this::lookUp);
+        String key = cacheRequest.key();
+        // Fills look for uploads themselves, but only on other edges.
+        if (CacheKey.isPage(key)
+                || (!stagedPuts.isStaged(key)
+                        && (cacheRequest.peer() != null || isFilled(cacheRequest)))) {
+            forward(exchange, cacheRequest, attempts, isFilled(cacheRequest));
+            return;
         }
+        Runnable again = () -> lookUp(exchange, cacheRequest, attempts + 1);
+        uploadLookup.find(
+                exchange,
+                cacheRequest,
+                result -> {
+                    switch (result) {
+                        case Result.Here(long handle, StoredHead head, long seenIndex) ->
+                                handleFound(
+                                        exchange,
+                                        cacheRequest,
+                                        attempts + 1,
+                                        new LookupResult(handle, head, seenIndex));
+                        case Result.Listed() ->
+                                forward(
+                                        exchange,
+                                        cacheRequest,
+                                        attempts,
+                                        cacheRequest.peer() == null
+                                                || cacheRequest.route() != null);
+                        case Result.Absent() ->
+                                forward(exchange, cacheRequest, attempts, isFilled(cacheRequest));
+                        case Result.Undecided() -> {
+                            if (!UploadLookup.retry(exchange, cluster, attempts, again)) {
+                                syntheticResponses.partitioned(exchange);
+                            }
+                        }
+                        case Result.Unconfirmed() -> syntheticResponses.unconfirmed(exchange);
+                    }
+                });
     }
 
-    private boolean mayAskPeers(CacheRequest cacheRequest) {
-        return cacheRequest.peer() == null && upstreams.hasPeers();
+    /** Returns whether a fill gets the response of an origin for a request. */
+    private boolean isFilled(CacheRequest cacheRequest) {
+        return cacheRequest.route() != null
+                && !passThrough.takes(cacheRequest.head(), cacheRequest);
+    }
+
+    private void forward(
+            Exchange exchange, CacheRequest cacheRequest, int attempts, boolean byFill) {
+        CacheControl.Request directives = CacheControl.ofRequest(cacheRequest.head().fields());
+        if (!Reuse.mayForward(directives, RouteRules.reuse(cacheRequest, directives))) {
+            syntheticResponses.onlyIfCached(exchange);
+        } else if (byFill) {
+            missHandler.fetch(exchange, cacheRequest, attempts, null, this::lookUp);
+        } else if (cacheRequest.route() == null) {
+            syntheticResponses.noOrigin(exchange);
+        } else {
+            passThrough.forward(exchange, cacheRequest, CacheStatus.Reason.URI_MISS);
+        }
     }
 }

@@ -292,11 +292,26 @@ public final class MissHandler {
 
         @Override
         public void fail(OriginFailure failure, boolean isPurged) {
+            if (failure.kind() == OriginFailure.Kind.ABSENT) {
+                finish(this::retryUpload);
+                return;
+            }
             observerNotifier.originFailed(cacheRequest, failure);
             switch (decide(failure.kind(), isPurged)) {
                 case StaleIfError.ServeStale() -> serveStale(CacheStatus.NO_STATUS);
                 case StaleIfError.ForwardError() -> error(failure, failure.kind().status());
                 case StaleIfError.Generate(int status) -> error(failure, status);
+            }
+        }
+
+        /** Looks again until a holder serves the upload or the catalog no longer lists it. */
+        private void retryUpload() {
+            long waitedNanos = clock.nanoTime() - startNanos;
+            int next = attempts + 1 + (int) (waitedNanos / UploadLookup.MAX_PAUSE.toNanos());
+            if (!UploadLookup.retry(
+                    exchange, cluster, next, () -> retry.lookUp(exchange, cacheRequest, next))) {
+                observerNotifier.failed(exchange, cacheRequest, "");
+                syntheticResponses.absent(exchange);
             }
         }
 
@@ -330,11 +345,7 @@ public final class MissHandler {
         private void error(OriginFailure failure, int status) {
             finish(() -> {
                 observerNotifier.failed(exchange, cacheRequest, failure.origin());
-                if (cacheRequest.route() == null) {
-                    syntheticResponses.absent(exchange, failure);
-                } else {
-                    syntheticResponses.originFailed(exchange, failure, status);
-                }
+                syntheticResponses.originFailed(exchange, failure, status);
             });
         }
 

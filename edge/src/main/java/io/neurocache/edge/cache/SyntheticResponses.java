@@ -90,13 +90,15 @@ public final class SyntheticResponses {
         text(exchange, 404, text);
     }
 
-    /** Sends the error for an object without an origin that no peer served. */
-    void absent(Exchange exchange, OriginFailure failure) {
-        if (failure.kind() == OriginFailure.Kind.ABSENT) {
-            noOrigin(exchange);
-        } else {
-            unavailable(exchange, "No edge that is listed for this object could serve it.");
-        }
+    /** Sends 503 for an upload that no holder has served. */
+    void absent(Exchange exchange) {
+        unavailable(exchange, "No edge that is listed for this object could serve it.");
+    }
+
+    /** Sends 503 because another edge may still serve what a write has replaced. */
+    void unconfirmed(Exchange exchange) {
+        unavailable(
+                exchange, "The cluster has not confirmed which version of this object is current.");
     }
 
     /**

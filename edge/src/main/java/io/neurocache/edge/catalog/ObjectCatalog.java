@@ -45,10 +45,13 @@ public interface ObjectCatalog {
     void place(long seenIndex, List<Held> placed, List<String> removed, Consumer<Boolean> callback);
 
     /**
-     * Replaces the objects of all edges under a key by one on this edge. When the outcome is {@code
-     * Done}, no edge serves an older one, and each finds this one in the catalog.
+     * Replaces the objects of all edges under a key by an upload that is staged here. When the
+     * outcome is {@code Done}, no edge serves an older one, and each finds this one in the catalog.
+     *
+     * @param others the members that have staged it, too
      */
-    void supersede(Held held, Consumer<Cluster.Outcome> callback);
+    void supersede(
+            Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback);
 
     /**
      * Reports how often objects of this edge were requested since the last report.
@@ -82,7 +85,22 @@ public interface ObjectCatalog {
      * @param holders the members whose edges hold it, in ascending order
      * @param isHere whether this edge is one of them
      * @param putIndex the index of the log entry of the client's PUT; 0 if it was fetched
+     * @param version that of the upload; 0 if it was fetched
      */
     record Known(
-            String key, Content content, List<Integer> holders, boolean isHere, long putIndex) {}
+            String key,
+            Content content,
+            List<Integer> holders,
+            boolean isHere,
+            long putIndex,
+            long version) {
+        /**
+         * Returns whether it is an upload that has holders and has not expired. No origin replaces
+         * it.
+         */
+        public boolean isUpload(long nowMillis) {
+            // The expiry is rounded down twice.
+            return putIndex > 0 && !holders.isEmpty() && nowMillis / 1000 <= content.expires() + 1;
+        }
+    }
 }

@@ -49,7 +49,7 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         TRUNCATED,
         /** Too many concurrent calls to this origin. */
         OVERLOADED,
-        /** There is no upstream: the object has no origin, and no peer is known to have it. */
+        /** No holder has served an upload. They may be down, or a write may have replaced it. */
         ABSENT;
 
         /** Returns whether a field of the request may be the cause, as when a firewall drops it. */
@@ -61,8 +61,7 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         public int status() {
             return switch (this) {
                 case TIMEOUT -> 504;
-                case OVERLOADED -> 503;
-                case ABSENT -> 404;
+                case OVERLOADED, ABSENT -> 503;
                 case UNREACHABLE, UNTRUSTED, CLOSED, MALFORMED, TRUNCATED -> 502;
             };
         }

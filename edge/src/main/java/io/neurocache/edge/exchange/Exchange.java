@@ -11,6 +11,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.MissReason;
 import java.net.InetSocketAddress;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,16 @@ public interface Exchange {
 
     /** The thread that owns this exchange. */
     EventLoop eventLoop();
+
+    /** Runs an action on the event loop, never within this call. Safe from any thread. */
+    default void execute(Runnable action) {
+        try {
+            eventLoop().execute(action);
+        } catch (RejectedExecutionException stopped) {
+            // The edge has been closed, and the exchange with it.
+            return;
+        }
+    }
 
     /** The length of the request body in bytes: 0 without a body, -1 if the length is unknown. */
     long requestBodyLength();

@@ -604,7 +604,15 @@ final class Fill implements OriginListener {
     }
 
     @Override
-    public void failed(OriginFailure failure) {
+    public void failed(OriginFailure cause) {
+        boolean isUploadAbsent =
+                state == State.AWAITING_HEAD
+                        && (request.origins() == null || (call != null && call.isForUpload()));
+        OriginFailure failure =
+                isUploadAbsent
+                        ? new OriginFailure(
+                                OriginFailure.Kind.ABSENT, cause.origin(), cause.detail())
+                        : cause;
         shared.recordFailure(request.key(), failure, state == State.STREAMING);
         OriginListener receiver = relay;
         switch (state) {

@@ -36,7 +36,7 @@ public final class CatalogReporter implements AutoCloseable {
     private final PlacementReporter placementReporter;
     private final UsageReporter usageReporter;
     private final Reconciliation reconciliation;
-    private final StagedPutResolver stagedPutResolver;
+
     private final Worker worker;
 
     /** Whether a run is queued, or the reporter has not been started. */
@@ -48,7 +48,7 @@ public final class CatalogReporter implements AutoCloseable {
     /**
      * Creates a reporter that records changes from now on and reports them after {@link #start}.
      *
-     * @param pending staged PUTs, which it resolves with the catalog
+     * @param pending staged PUTs, whose keys are not reported as removed
      * @param cluster its lease shows that this node's copy of the catalog is up to date
      */
     public CatalogReporter(
@@ -69,7 +69,7 @@ public final class CatalogReporter implements AutoCloseable {
         this.placementReporter =
                 new PlacementReporter(
                         reportableObjects,
-                        new Staged(pending),
+                        pending::isStaged,
                         changed,
                         objectCatalog,
                         cluster::appliedIndex,
@@ -77,15 +77,7 @@ public final class CatalogReporter implements AutoCloseable {
                         counters,
                         this::wake,
                         now);
-        this.stagedPutResolver =
-                new StagedPutResolver(
-                        pending,
-                        cluster.activePurges(),
-                        changed,
-                        objectCatalog,
-                        isUpToDate,
-                        this::wake,
-                        now);
+
         this.usageReporter =
                 new UsageReporter(
                         store.uses(),
@@ -108,19 +100,6 @@ public final class CatalogReporter implements AutoCloseable {
         store.slab().addKeyListener(new Notes());
     }
 
-    /** The staged PUTs, as the placement reporter uses them. */
-    private record Staged(StagedPuts puts) implements PlacementReporter.Staged {
-        @Override
-        public boolean holds(String key) {
-            return puts.isStaged(key);
-        }
-
-        @Override
-        public void note(String key) {
-            puts.add(key);
-        }
-    }
-
     /** Records the keys of added and removed objects. */
     private final class Notes implements KeyListener {
         @Override
@@ -130,6 +109,11 @@ public final class CatalogReporter implements AutoCloseable {
 
         @Override
         public void removed(long handle) {
+            String staged = reportableObjects.stagedKey(handle);
+            if (staged != null) {
+                // Its log entry may name this edge as a holder.
+                changed.note(staged);
+            }
             note(handle);
         }
 
@@ -168,12 +152,7 @@ public final class CatalogReporter implements AutoCloseable {
     /** Does what is due. Returns the nanoseconds until there is more. Reporter's thread only. */
     long runOnce() {
         long now = clock.nanoTime();
-        // First, so that the objects it publishes are not reported as removed.
-        long resolving = stagedPutResolver.runOnce(now);
-        long placing =
-                Math.min(
-                        resolving,
-                        Math.min(placementReporter.runOnce(now), reportVerifier.runOnce(now)));
+        long placing = Math.min(placementReporter.runOnce(now), reportVerifier.runOnce(now));
         return Math.min(placing, Math.min(usageReporter.runOnce(now), reconciliation.runOnce(now)));
     }
 

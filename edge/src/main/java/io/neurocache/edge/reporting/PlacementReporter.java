@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ final class PlacementReporter {
     private static final int SHORT_KEY_CHARS = 512;
 
     private final ReportableObjects reportableObjects;
-    private final Staged staged;
+    private final Predicate<String> isStaged;
     private final ChangedKeys changed;
     private final ObjectCatalog objectCatalog;
     private final LongSupplier appliedIndex;
@@ -58,26 +59,16 @@ final class PlacementReporter {
     private long dueNanos;
 
     /**
-     * Staged PUTs. They are consulted for keys without a published object. Safe from any thread.
-     */
-    interface Staged {
-        /** Returns whether an object is staged for a key. */
-        boolean holds(String key);
-
-        /** Requests that a key's staged object be resolved. */
-        void note(String key);
-    }
-
-    /**
      * Creates a reporter without changes.
      *
+     * @param isStaged whether an upload of a key is staged
      * @param appliedIndex returns the log index applied here
      * @param reportVerifier gets the objects that were reported
      * @param wake has {@link #runOnce} called; safe from any thread
      */
     PlacementReporter(
             ReportableObjects reportableObjects,
-            Staged staged,
+            Predicate<String> isStaged,
             ChangedKeys changed,
             ObjectCatalog objectCatalog,
             LongSupplier appliedIndex,
@@ -86,7 +77,7 @@ final class PlacementReporter {
             Runnable wake,
             long nowNanos) {
         this.reportableObjects = reportableObjects;
-        this.staged = staged;
+        this.isStaged = isStaged;
         this.changed = changed;
         this.objectCatalog = objectCatalog;
         this.appliedIndex = appliedIndex;
@@ -193,12 +184,8 @@ final class PlacementReporter {
     }
 
     private void reportRemoved(String key) {
-        if (staged.holds(key)) {
-            // The catalog may list it correctly. The key is recorded again when it is resolved.
-            staged.note(key);
-        } else if (isHeld(key)) {
-            // It was staged at the first lookup and published before the second. If it were
-            // reported as removed, the next start would drop the object.
+        // The catalog may list a staged upload correctly, and it may be published at any moment.
+        if (isStaged.test(key) || isHeld(key)) {
             changed.note(key);
         } else {
             batch.remove(key);

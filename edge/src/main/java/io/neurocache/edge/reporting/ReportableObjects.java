@@ -59,6 +59,12 @@ final class ReportableObjects {
                 : StoredKey.cacheKey(slabKey);
     }
 
+    /** Returns the cache key of a referenced object if it is a staged upload, otherwise null. */
+    @Nullable String stagedKey(long handle) {
+        byte[] slabKey = slab.key(handle);
+        return StoredKey.isPut(slabKey) ? StoredKey.cacheKey(slabKey) : null;
+    }
+
     /** Returns the key of an object by ID; null if it has left or is not reportable. */
     @Nullable String keyOf(int id) {
         long handle = slab.acquireById(id);

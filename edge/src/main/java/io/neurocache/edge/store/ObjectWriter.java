@@ -104,8 +104,11 @@ public final class ObjectWriter {
         return writer.commit(head);
     }
 
-    /** Publishes it under another key than the one it was started with. */
-    public long commit(byte[] key, byte[] head) {
+    /**
+     * Publishes an upload under another key than the one it was started with. It is evicted last.
+     */
+    long commitUpload(byte[] key, byte[] head) {
+        writer.keep();
         Check.state(meta == null, "the head was given at the start");
         return writer.commit(key, head);
     }

@@ -42,7 +42,6 @@ final class PurgeSweeper implements AutoCloseable {
 
     private final ResponseStore store;
     private final Variants variants;
-    private final StagedPuts stagedPuts;
     private final ActivePurges activePurges;
     private final EdgeCounters counters;
     private final SlabPosition position;
@@ -78,13 +77,11 @@ final class PurgeSweeper implements AutoCloseable {
     PurgeSweeper(
             ResponseStore store,
             Variants variants,
-            StagedPuts stagedPuts,
             ActivePurges activePurges,
             EdgeCounters counters,
             EdgeEnvironment environment) {
         this.store = store;
         this.variants = variants;
-        this.stagedPuts = stagedPuts;
         this.activePurges = activePurges;
         this.counters = counters;
         this.position = new SlabPosition(store.slab());
@@ -229,7 +226,6 @@ final class PurgeSweeper implements AutoCloseable {
         String key = StoredKey.cacheKey(slabKey);
         Verdict verdict = head.verdict(activePurges, key);
         if (StoredKey.isPut(slabKey)) {
-            stagedPuts.add(key);
             if (verdict != Verdict.CURRENT && !isUrgent) {
                 // It is not known yet whether the purge is before or after the PUT's own.
                 return false;

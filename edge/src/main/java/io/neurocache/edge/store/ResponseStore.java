@@ -17,8 +17,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * Responses in a {@link Slab}, with an eviction policy that frees space.
@@ -67,11 +70,9 @@ public final class ResponseStore implements AutoCloseable {
         return new ResponseStore(slab, evictor);
     }
 
-    /**
-     * Returns the cache keys of PUTs that were staged when the slab was opened, each char a byte.
-     */
-    public List<String> stagedKeys() {
-        return evictor.foundAside();
+    /** Returns the keys in the slab of the PUTs that were staged when it was opened. */
+    List<byte[]> stagedKeys() {
+        return List.copyOf(evictor.foundAside);
     }
 
     /** Returns what clients pin in the slab. */
@@ -278,12 +279,17 @@ public final class ResponseStore implements AutoCloseable {
     private static final class Evictor implements Reclaimer, ObjectListener {
         private static final int MAX_VICTIMS_A_CALL = 64;
 
-        /** A crash leaves one for each PUT that was waiting for its purge. */
-        private static final int MAX_FOUND_ASIDE = 1000;
+        /** They take 6 MB of the heap. Further uploads are evicted like other objects. */
+        private static final int MAX_SPARED = 100_000;
+
+        /**
+         * Uploads that the policy has named and no longer knows, oldest first. Guarded by itself.
+         */
+        private final SequencedSet<Integer> spared = new LinkedHashSet<>();
 
         private final EvictionListener listener;
         private final EdgeCounters counters;
-        private final List<String> foundAside = new ArrayList<>();
+        private final List<byte[]> foundAside = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
         private volatile EvictionPolicy policy = new NoPolicy();
 
@@ -294,10 +300,6 @@ public final class ResponseStore implements AutoCloseable {
 
         EvictionPolicy policy() {
             return policy;
-        }
-
-        List<String> foundAside() {
-            return List.copyOf(foundAside);
         }
 
         /** Sets the policy and adds the objects in the slab, the least recently used first. */
@@ -344,15 +346,15 @@ public final class ResponseStore implements AutoCloseable {
 
         private void noteAside(Slab slab, long handle) {
             byte[] key = slab.key(handle);
-            if (StoredKey.isPut(key) && foundAside.size() < MAX_FOUND_ASIDE) {
-                foundAside.add(StoredKey.cacheKey(key));
+            if (StoredKey.isPut(key)) {
+                foundAside.add(key);
             }
         }
 
         @Override
         public boolean reclaim(Slab slab, long bytesNeeded) {
             for (int i = 0; i < MAX_VICTIMS_A_CALL; i++) {
-                int victim = policy.victim();
+                int victim = nextVictim(slab, policy::victim);
                 if (victim == EvictionPolicy.NONE) {
                     return false;
                 }
@@ -363,10 +365,41 @@ public final class ResponseStore implements AutoCloseable {
             return false;
         }
 
+        /** Returns the object to evict. No origin has an upload, so others are evicted first. */
+        private int nextVictim(Slab slab, IntSupplier named) {
+            while (true) {
+                int victim = named.getAsInt();
+                synchronized (spared) {
+                    if (victim != EvictionPolicy.NONE
+                            && !spared.isEmpty()
+                            && !isSpared(slab, spared.getFirst())) {
+                        return spared.removeFirst();
+                    }
+                    if (victim == EvictionPolicy.NONE
+                            || spared.size() == MAX_SPARED
+                            || !isSpared(slab, victim)) {
+                        return victim;
+                    }
+                    spared.add(victim);
+                }
+                policy.removed(victim);
+            }
+        }
+
+        private static boolean isSpared(Slab slab, int id) {
+            long handle = slab.acquireById(id);
+            if (handle == Slab.NONE) {
+                return false;
+            }
+            boolean isSpared = slab.isSpared(handle) || StoredKey.isPut(slab.key(handle));
+            slab.release(handle);
+            return isSpared;
+        }
+
         /** Evicts what the policy names for an admitted object. */
         void makeRoom(Slab slab, long bytes) {
             for (int i = 0; i < MAX_VICTIMS_A_CALL; i++) {
-                int victim = policy.surplus(bytes);
+                int victim = nextVictim(slab, () -> policy.surplus(bytes));
                 if (victim == EvictionPolicy.NONE) {
                     return;
                 }
@@ -404,6 +437,9 @@ public final class ResponseStore implements AutoCloseable {
 
         @Override
         public void removed(int id) {
+            synchronized (spared) {
+                spared.remove(id);
+            }
             policy.removed(id);
         }
     }

@@ -1,208 +1,231 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.ActivePurges;
-import io.neurocache.edge.http.BodyDigest;
-import io.neurocache.edge.http.ReprDigest;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.slab.Slab;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Complete objects of PUTs that are staged in the slab because the result of their purge is
- * unknown: the process crashed, or the cluster did not respond in time. Once the purge is
- * committed, the replaced object is gone everywhere and the staged one is the only copy.
+ * The uploads that are complete in the slab but not visible yet. Each has a random version, which
+ * its log entry names.
  *
  * <pre>
- *   body complete -> staged --purge committed------------> published
- *                       |-----purge rejected-------------> dropped
- *                       '-----crash, or no response--> listed here --in the catalog----> published
- *                                                              '-----not there for 60 s--> dropped
+ * staged --its entry is confirmed-------------------------> published
+ *    |-----its entry is confirmed, a later purge covers it-> dropped
+ *    '-----its entry was rejected, or never appears--------> dropped
  * </pre>
  *
- * <p>The cluster's catalog decides, because a PUT's purge and its catalog entry are one log entry.
- * A later PUT of the same key may replace a staged one. The list is bounded: it drops the oldest
- * keys, which the next sweep finds again. Safe from any thread.
+ * <p>An entry is confirmed when every node has applied it or has no lease. Until then some node may
+ * serve the old version, so none may serve the new one. Safe from any thread.
  */
 public final class StagedPuts {
-    /** Longer than any purge can be in flight. */
-    static final Duration DROP_AFTER = Duration.ofSeconds(60);
-
-    private static final int MAX_KEYS = 1000;
+    /** Further uploads are rejected. */
+    static final int MAX_STAGED = 4096;
 
     private final ResponseStore store;
     private final Variants variants;
-    private final InstantSource clock;
 
-    // Both guarded by the monitor of keys.
-    private final SequencedSet<String> keys = new LinkedHashSet<>();
+    /** Changed under the monitor of this. The lists are immutable. */
+    private final Map<String, List<Staged>> byKey = new ConcurrentHashMap<>();
 
-    /** Keys that are being resolved, each with its slot in {@link PutPurgeTracker}. */
-    private final Map<String, Integer> resolving = new LinkedHashMap<>();
+    private int count;
 
-    StagedPuts(ResponseStore store, Variants variants, InstantSource clock) {
+    /** One upload. Its monitor is held while it is published or dropped. */
+    public static final class Staged {
+        private final String key;
+        private final long version;
+
+        /** Whether it is from before the start, so that only the catalog knows later purges. */
+        private final boolean isRecovered;
+
+        /** The index of the last hard purge of its key since it was staged. */
+        private volatile long lastPurge;
+
+        private volatile boolean isAttended;
+        private Result result = Result.STAGED;
+
+        private Staged(String key, long version, boolean isRecovered) {
+            this.key = key;
+            this.version = version;
+            this.isRecovered = isRecovered;
+        }
+
+        String key() {
+            return key;
+        }
+
+        long version() {
+            return version;
+        }
+
+        boolean isRecovered() {
+            return isRecovered;
+        }
+
+        boolean isAttended() {
+            return isAttended;
+        }
+
+        /** Sets whether a running PUT may still submit its entry, so that it must not time out. */
+        public void setAttended(boolean attended) {
+            isAttended = attended;
+        }
+
+        private byte[] slabKey() {
+            return StoredKey.ofPut(CacheKey.bytes(key), version);
+        }
+    }
+
+    /** What has become of an upload. */
+    public enum Result {
+        /** It is still staged. If it could not be published for lack of space, it is served so. */
+        STAGED,
+        PUBLISHED,
+        /** A later purge or upload has replaced it. */
+        SUPERSEDED,
+        /** It was dropped or damaged. */
+        LOST
+    }
+
+    StagedPuts(ResponseStore store, Variants variants) {
         this.store = store;
         this.variants = variants;
-        this.clock = clock;
-        store.stagedKeys().forEach(this::add);
-    }
-
-    /** Adds a key whose staged object has to be resolved. */
-    public void add(String key) {
-        synchronized (keys) {
-            keys.add(key);
-            if (keys.size() > MAX_KEYS) {
-                keys.removeFirst();
-            }
+        for (byte[] slabKey : store.stagedKeys()) {
+            add(new Staged(StoredKey.cacheKey(slabKey), StoredKey.number(slabKey), true));
         }
     }
 
     /**
-     * Starts to resolve the listed keys, except those that clients are PUTting. Purges of these
-     * keys are recorded from now on. Query the catalog only after this call; otherwise a purge
-     * between its reply and {@link #resolve} would be missed. End with {@link #resolve} or {@link
-     * #cancelResolving} before the next call.
+     * Stages a complete body, and ends its writer.
      *
-     * @return the keys, at most {@link ObjectCatalog#MAX_BATCH}
+     * @param meta its head, as of the applied log index
+     * @return null if there is no space, or too many uploads are staged
      */
-    public List<String> beginResolving() {
-        synchronized (keys) {
-            for (String key : keys) {
-                if (variants.purgeTrackers(key) == 0) {
-                    resolving.put(key, variants.trackPurges(key));
-                }
-            }
-            return List.copyOf(resolving.keySet());
+    public @Nullable Staged stage(String key, long version, ObjectWriter writer, byte[] meta) {
+        Staged staged = new Staged(key, version, false);
+        boolean fits = store.fits(staged.slabKey(), meta, writer.written()) && hasRoom();
+        long handle = fits ? writer.commitUpload(staged.slabKey(), meta) : Slab.NONE;
+        if (handle == Slab.NONE) {
+            writer.abort();
+            return null;
         }
+        store.slab().stage(handle);
+        store.slab().release(handle);
+        return add(staged);
     }
 
-    /** Ends {@link #beginResolving} without a result. The keys stay listed. */
-    public void cancelResolving() {
-        takeResolving().forEach(variants::untrackPurges);
+    private synchronized boolean hasRoom() {
+        return count < MAX_STAGED;
     }
 
-    private Map<String, Integer> takeResolving() {
-        synchronized (keys) {
-            Map<String, Integer> taken = new LinkedHashMap<>(resolving);
-            resolving.clear();
-            return taken;
+    private synchronized Staged add(Staged staged) {
+        Staged same = find(staged.key, staged.version);
+        if (same != null) {
+            return same;
         }
+        byKey.put(staged.key, Stream.concat(of(staged.key).stream(), Stream.of(staged)).toList());
+        count++;
+        return staged;
     }
 
-    /** Returns whether an object is staged for a key. */
+    private synchronized void remove(Staged staged) {
+        List<Staged> rest = new ArrayList<>(of(staged.key));
+        rest.remove(staged);
+        byKey.compute(staged.key, (_, _) -> rest.isEmpty() ? null : List.copyOf(rest));
+        count--;
+    }
+
+    private List<Staged> of(String key) {
+        return byKey.getOrDefault(key, List.of());
+    }
+
+    List<Staged> all() {
+        return byKey.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns whether any upload of a key is staged. */
     public boolean isStaged(String key) {
-        for (int slot = 0; slot < PutPurgeTracker.MAX_SLOTS; slot++) {
-            long handle = acquire(key, slot);
-            if (handle != Slab.NONE) {
-                store.slab().release(handle);
-                return true;
-            }
-        }
-        return false;
+        return byKey.containsKey(key);
     }
 
-    private long acquire(String key, int slot) {
-        byte[] staged = StoredKey.ofPut(CacheKey.bytes(key), slot);
-        return staged.length > Slab.MAX_KEY_BYTES ? Slab.NONE : store.acquire(staged);
+    /** Returns a version of a key; null if it is not staged. */
+    public @Nullable Staged find(String key, long version) {
+        return of(key).stream().filter(each -> each.version == version).findAny().orElse(null);
+    }
+
+    /** Finds the object of an upload. Returns a handle with a reference or {@link Slab#NONE}. */
+    public long acquire(String key, long version) {
+        Staged staged = find(key, version);
+        return staged == null ? Slab.NONE : store.acquireIntact(staged.slabKey());
     }
 
     /**
-     * Publishes or drops the staged objects of the keys from {@link #beginResolving}. Objects whose
-     * purge may still be committed stay staged. Reads the bodies, so do not call it on an event
-     * loop.
+     * Records a hard purge of a key. Call it before the published objects are removed.
      *
-     * @param known the catalog's entries for the keys, not older than the current lease
-     * @return the resolved keys, which may hold another object than before
+     * @return whether it probably covers a committed upload: one that has seen an earlier purge
      */
-    public List<String> resolve(List<ObjectCatalog.Known> known, ActivePurges activePurges) {
-        Map<String, ObjectCatalog.Known> objects =
-                known.stream().collect(Collectors.toMap(ObjectCatalog.Known::key, each -> each));
-        List<String> settled = new ArrayList<>();
-        takeResolving()
-                .forEach((key, slot) -> {
-                    synchronized (keys) {
-                        keys.remove(key);
-                    }
-                    // If a client has started a PUT of the key, the staged object may be its own.
-                    if (variants.purgeTrackers(key) == 1
-                            && resolve(key, objects.get(key), activePurges)) {
-                        settled.add(key);
-                    } else {
-                        add(key);
-                    }
-                    variants.untrackPurges(key, slot);
-                });
-        return settled;
+    boolean purged(String key, long index) {
+        boolean isFound = false;
+        for (Staged staged : of(key)) {
+            isFound |= staged.lastPurge > 0;
+            staged.lastPurge = index;
+        }
+        return isFound;
     }
 
-    private boolean resolve(
-            String key, ObjectCatalog.@Nullable Known known, ActivePurges activePurges) {
-        boolean isResolved = true;
-        for (int slot = 0; slot < PutPurgeTracker.MAX_SLOTS; slot++) {
-            long staged = acquire(key, slot);
-            if (staged != Slab.NONE) {
-                try {
-                    isResolved &= publish(key, staged, known, activePurges) || drop(staged);
-                } finally {
-                    store.slab().release(staged);
+    /** Publishes an upload whose entry has this index and is confirmed. May be repeated. */
+    Result publish(Staged staged, long index, ActivePurges activePurges) {
+        synchronized (staged) {
+            long handle =
+                    staged.result == Result.STAGED
+                            ? store.acquireIntact(staged.slabKey())
+                            : Slab.NONE;
+            if (handle == Slab.NONE) {
+                return end(staged, Result.LOST);
+            }
+            try {
+                StoredHead head = StoredHead.read(store.slab().meta(handle));
+                if (head == null) {
+                    return end(staged, Result.LOST);
                 }
+                // As of its own entry: later purges cover it.
+                byte[] meta = head.withIndex(head.freshness(), index);
+                return end(
+                        staged,
+                        variants.put(
+                                handle,
+                                meta,
+                                staged.key,
+                                () ->
+                                        staged.lastPurge <= index
+                                                && StoredHead.of(meta)
+                                                                .verdict(activePurges, staged.key)
+                                                        == Verdict.CURRENT));
+            } finally {
+                store.slab().release(handle);
             }
         }
-        return isResolved;
     }
 
-    /** Publishes an object that the catalog lists for this edge. Returns whether it is resolved. */
-    private boolean publish(
-            String key,
-            long staged,
-            ObjectCatalog.@Nullable Known known,
-            ActivePurges activePurges) {
-        StoredHead head = StoredHead.read(store.slab().meta(staged));
-        if (head == null
-                || known == null
-                || !known.isHere()
-                || known.putIndex() == 0
-                || !isExpected(key, staged, known.content())) {
-            return false;
+    /** Drops an upload, unless it has been published. */
+    public void drop(Staged staged) {
+        synchronized (staged) {
+            end(staged, Result.LOST);
         }
-        // As of its own purge, not of its later catalog entry: purges in between cover it.
-        long index = known.putIndex();
-        byte[] meta = head.withIndex(head.freshness(), index);
-        return variants.put(staged, meta, key, index, activePurges) != Variants.Put.NO_SPACE;
     }
 
-    /** Drops an object that was staged long ago. Returns whether it did. */
-    private boolean drop(long staged) {
-        // The absolute value, so that a clock that was set back keeps no object forever.
-        long ageMillis = Math.abs(clock.millis() - store.slab().storedAtMillis(staged));
-        return ageMillis >= DROP_AFTER.toMillis() && store.slab().remove(staged);
-    }
-
-    /** Returns whether it is the object in the catalog and nothing is published under the key. */
-    private boolean isExpected(String key, long staged, ObjectCatalog.Content content) {
-        return store.slab().bodyLength(staged) == content.size()
-                && !variants.exists(CacheKey.bytes(key))
-                && digest(staged).equals(content.digest());
-    }
-
-    private ReprDigest digest(long handle) {
-        Slab slab = store.slab();
-        BodyDigest digest = new BodyDigest();
-        for (int i = 0; i < slab.extentCount(handle); i++) {
-            int length = slab.extentLength(handle, i);
-            if (length > 0) {
-                digest.update(slab.buffer(slab.extentOffset(handle, i), length));
-            }
+    private Result end(Staged staged, Result result) {
+        if (staged.result == Result.STAGED && result != Result.STAGED) {
+            staged.result = result;
+            remove(staged);
+            store.slab().remove(staged.slabKey());
         }
-        return digest.finish();
+        return staged.result;
     }
 }

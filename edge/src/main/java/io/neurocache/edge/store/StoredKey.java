@@ -7,41 +7,32 @@ import java.util.Arrays;
 
 /**
  * Keys in the slab. One is either a cache key, or a cache key followed by NUL and the number of a
- * variant. The numbers 0 to 255 are for staged PUTs. Stateless; safe from any thread.
+ * variant. Variants have negative numbers; the others are the versions of staged PUTs. Stateless;
+ * safe from any thread.
  */
 public final class StoredKey {
-    private static final int PUT_PLACES = 256;
 
     private StoredKey() {}
 
-    /**
-     * Returns the key of a staged PUT.
-     *
-     * @param place its slot among the PUTs of the cache key, 0 to {@value #PUT_PLACES} - 1
-     */
-    public static byte[] ofPut(byte[] cacheKey, int place) {
-        Check.argument(
-                place >= 0 && place < PUT_PLACES, "the slot of a PUT is out of range", place);
-        return numbered(cacheKey, place);
+    /** Returns the key of a staged PUT. */
+    public static byte[] ofPut(byte[] cacheKey, long version) {
+        Check.argument(version >= 0, "the version of a PUT is negative", version);
+        return numbered(cacheKey, version);
     }
 
     /** Returns whether a key in the slab is that of a staged PUT. */
     public static boolean isPut(byte[] slabKey) {
-        return isVariant(slabKey)
-                && isPlace(ByteBuffer.wrap(slabKey).getLong(slabKey.length - Long.BYTES));
+        return isVariant(slabKey) && number(slabKey) >= 0;
     }
 
-    private static boolean isPlace(long number) {
-        return number >= 0 && number < PUT_PLACES;
+    /** Returns the number in the key of a variant or a staged PUT. */
+    static long number(byte[] slabKey) {
+        return ByteBuffer.wrap(slabKey).getLong(slabKey.length - Long.BYTES);
     }
 
-    /**
-     * Returns the key of a variant.
-     *
-     * @param variantId not a slot of a staged PUT
-     */
+    /** Returns the key of a variant. */
     public static byte[] ofVariant(byte[] cacheKey, long variantId) {
-        Check.argument(!isPlace(variantId), "the ID of a variant is reserved for PUTs", variantId);
+        Check.argument(variantId < 0, "the ID of a variant is reserved for PUTs", variantId);
         return numbered(cacheKey, variantId);
     }
 

@@ -41,11 +41,10 @@ public final class StoredObjects implements AutoCloseable {
         this.counters = counters;
         this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
         this.variants = new Variants(store, maxVariants, environment);
-        this.stagedPuts = new StagedPuts(store, variants, environment.clock());
+        this.stagedPuts = new StagedPuts(store, variants);
         this.activePurges = activePurges;
         this.position = new SlabPosition(store.slab());
-        this.purgeSweeper =
-                new PurgeSweeper(store, variants, stagedPuts, activePurges, counters, environment);
+        this.purgeSweeper = new PurgeSweeper(store, variants, activePurges, counters, environment);
     }
 
     public ResponseStore store() {
@@ -118,9 +117,10 @@ public final class StoredObjects implements AutoCloseable {
         int found = 0;
         for (String name : purge.names()) {
             for (String key : CacheKey.keysCoveredBy(name)) {
+                boolean wasStaged = !purge.isSoft() && stagedPuts.purged(key, index);
                 if (purge.isSoft()
                         ? exists(key) || exists(CacheKey.conditional(key))
-                        : variants.purge(key, index)) {
+                        : variants.purge(key, index) || wasStaged) {
                     found++;
                 }
             }

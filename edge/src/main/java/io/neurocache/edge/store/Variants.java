@@ -12,6 +12,7 @@ import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.slab.Slab;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,8 +29,6 @@ import java.util.function.LongSupplier;
  * insertion; lookups take no lock.
  */
 public final class Variants {
-    /** The maximum number of concurrent PUTs of a key. */
-    public static final int MAX_PUTS = 8;
 
     private static final int STRIPES = 64;
 
@@ -39,7 +38,6 @@ public final class Variants {
     private final ReentrantLock[] stripes = new ReentrantLock[STRIPES];
 
     private final KeyChanges changes = new KeyChanges();
-    private final PutPurgeTracker putPurgeTracker = new PutPurgeTracker();
 
     Variants(ResponseStore store, int maxVariants, EdgeEnvironment environment) {
         this.store = store;
@@ -233,65 +231,46 @@ public final class Variants {
     // ---- PUT.
 
     /**
-     * Starts to record purges of a key, until {@link #untrackPurges}. One of them is the PUT's own.
-     *
-     * @return a slot that no other PUT of the key has
-     */
-    public int trackPurges(String cacheKey) {
-        return putPurgeTracker.track(cacheKey);
-    }
-
-    /** Returns how many are recording purges of a key. */
-    int purgeTrackers(String cacheKey) {
-        return putPurgeTracker.trackers(cacheKey);
-    }
-
-    /** Ends what {@link #trackPurges} started. */
-    public void untrackPurges(String cacheKey, int slot) {
-        putPurgeTracker.untrack(cacheKey, slot);
-    }
-
-    /**
-     * Replaces everything under a key with an object that a client PUT, unless a later purge than
-     * the PUT's own covers it.
+     * Replaces everything under a key with an upload, unless something later has replaced that.
      *
      * @param staged the staged object, with a reference that remains the caller's
-     * @param meta its head, as of the index
-     * @param index of the PUT's own purge; purges must be recorded while a client waits
+     * @param meta its head, as of its log entry
+     * @param isCurrent whether no later purge covers it; called while no purge of the key can run
      */
-    public Put put(
-            long staged, byte[] meta, String cacheKey, long index, ActivePurges activePurges) {
+    StagedPuts.Result put(long staged, byte[] meta, String cacheKey, BooleanSupplier isCurrent) {
+        byte[] key = CacheKey.bytes(cacheKey);
         ReentrantLock lock = lock(cacheKey);
         lock.lock();
         try {
-            if (putPurgeTracker.last(cacheKey) > index
-                    || StoredHead.of(meta).verdict(activePurges, cacheKey) != Verdict.CURRENT) {
-                store.slab().remove(staged);
-                return Put.SUPERSEDED;
+            if (!isCurrent.getAsBoolean() || hasUploadAfter(key, StoredHead.of(meta).asOfIndex())) {
+                return StagedPuts.Result.SUPERSEDED;
             }
-            byte[] key = CacheKey.bytes(cacheKey);
-            boolean replaces = lists.exists(key);
             lists.removeVariants(key);
             long handle = store.slab().rename(staged, key, meta);
             if (handle == Slab.NONE) {
-                return Put.NO_SPACE;
+                return StagedPuts.Result.STAGED;
             }
             changes.changed(cacheKey);
             store.slab().release(handle);
-            return replaces ? Put.REPLACED : Put.CREATED;
+            return StagedPuts.Result.PUBLISHED;
         } finally {
             lock.unlock();
         }
     }
 
-    /** The result of a PUT. */
-    public enum Put {
-        CREATED,
-        REPLACED,
-        /** A later purge has removed it already. */
-        SUPERSEDED,
-        /** There is no space. It remains staged or was evicted. */
-        NO_SPACE
+    /** Returns whether an upload of a later log entry is stored, which may not be applied yet. */
+    private boolean hasUploadAfter(byte[] key, long index) {
+        long handle = store.acquire(key);
+        if (handle == Slab.NONE) {
+            return false;
+        }
+        StoredHead head = StoredHead.read(store.slab().meta(handle));
+        boolean isLater =
+                head != null
+                        && head.provenance() == StoredHead.Provenance.UPLOAD
+                        && head.asOfIndex() > index;
+        store.slab().release(handle);
+        return isLater;
     }
 
     private ReentrantLock lock(String cacheKey) {
@@ -309,8 +288,7 @@ public final class Variants {
      * Removes what any route has stored for a key as of before a purge. Newer objects stay, because
      * the last entries of the log are applied again after a restart.
      *
-     * @param index of the purge; {@link Long#MAX_VALUE} to remove everything, which does not affect
-     *     a PUT in progress
+     * @param index of the purge; {@link Long#MAX_VALUE} to remove everything
      * @return whether anything was removed
      */
     public boolean purge(String cacheKey, long index) {
@@ -323,9 +301,6 @@ public final class Variants {
         ReentrantLock lock = lock(cacheKey);
         lock.lock();
         try {
-            if (index != Long.MAX_VALUE) {
-                putPurgeTracker.recordPurge(cacheKey, index);
-            }
             boolean isRemoved = lists.removeOlder(key, index);
             // After the removal: a fetch that does not see this change sees that the object is
             // gone.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class PeerSet {
     private final List<Peer> others;
     private final Set<KeyFingerprint> keys;
     private final long clusterId;
+    private final List<Peer> drained;
 
     /**
      * A peer.
@@ -56,10 +58,16 @@ public final class PeerSet {
      * @param keys those of all edges that may send requests, which includes drained ones
      */
     public PeerSet(int self, List<Peer> others, Set<KeyFingerprint> keys) {
-        this(self, others, keys, 0);
+        this(self, others, keys, 0, List.of());
     }
 
-    private PeerSet(int self, List<Peer> others, Set<KeyFingerprint> keys, long clusterId) {
+    private PeerSet(
+            int self,
+            List<Peer> others,
+            Set<KeyFingerprint> keys,
+            long clusterId,
+            List<Peer> drained) {
+        this.drained = List.copyOf(drained);
         this.self = self;
         this.clusterId = clusterId;
         this.others = others.stream().filter(peer -> peer.member() != self).toList();
@@ -68,7 +76,27 @@ public final class PeerSet {
 
     /** Returns a copy with the ID that all edges of the cluster share; 0 if it is unknown. */
     public PeerSet withClusterId(long id) {
-        return new PeerSet(self, others, keys, id);
+        return new PeerSet(self, others, keys, id, drained);
+    }
+
+    /** Returns a copy with the edges that are out of service. They are only asked for uploads. */
+    public PeerSet withDrained(List<Peer> edges) {
+        return new PeerSet(self, others, keys, clusterId, edges);
+    }
+
+    /** Returns the other edges, including the drained ones. */
+    List<Peer> all() {
+        return Stream.concat(others.stream(), drained.stream()).toList();
+    }
+
+    /** Returns the other edges in service, the one with the highest weight for a key first. */
+    List<Peer> ranked(String key) {
+        long name = NameHashes.key(key);
+        return others.stream()
+                .sorted(
+                        Comparator.comparingLong((Peer peer) -> weight(name, peer.member()))
+                                .reversed())
+                .toList();
     }
 
     long clusterId() {

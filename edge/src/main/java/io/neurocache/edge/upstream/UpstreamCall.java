@@ -8,7 +8,9 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.rules.CacheKey;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UpstreamCall implements BodylessCall {
     /**
-     * Raft replies in about 30 µs. After this timeout the object is fetched without knowing its
-     * holders.
+     * Raft replies in about 30 µs. After this timeout a page is fetched without knowing its
+     * holders. Any other key may have an upload.
      */
     private static final long LOCATE_MILLIS = 50;
 
@@ -38,6 +40,7 @@ public final class UpstreamCall implements BodylessCall {
     private @Nullable OriginCall call;
     private @Nullable PeerResponseInfo peerInfo;
     private boolean isLocated;
+    private boolean isForUpload;
     private boolean paused;
     private boolean over;
 
@@ -56,6 +59,11 @@ public final class UpstreamCall implements BodylessCall {
     /** Returns the peer field of the response; null if it came from the origin. */
     public @Nullable PeerResponseInfo peerInfo() {
         return peerInfo;
+    }
+
+    /** Returns whether only the holders of an upload are asked. */
+    public boolean isForUpload() {
+        return isForUpload;
     }
 
     UpstreamSelector selector() {
@@ -80,7 +88,10 @@ public final class UpstreamCall implements BodylessCall {
 
     /** Looks up the object in the catalog, and continues with or without a result. */
     void locate() {
-        var timer = loop.schedule(() -> located(null), LOCATE_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> timer =
+                CacheKey.isPage(key())
+                        ? loop.schedule(() -> located(null), LOCATE_MILLIS, TimeUnit.MILLISECONDS)
+                        : loop.newPromise();
         upstreamSelector
                 .objects()
                 .locate(
@@ -102,7 +113,11 @@ public final class UpstreamCall implements BodylessCall {
     private void located(@Nullable Known known) {
         if (!isLocated && !over) {
             isLocated = true;
-            start(upstreamSelector.sources(this, fetchRequest, known));
+            isForUpload = known != null && upstreamSelector.isUpload(known);
+            start(
+                    known != null && isForUpload
+                            ? upstreamSelector.holdersOf(this, known)
+                            : upstreamSelector.sources(this, fetchRequest, known));
         }
     }
 

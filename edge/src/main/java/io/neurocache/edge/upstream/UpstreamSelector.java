@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.catalog.ObjectCatalog.Known;
 import io.neurocache.edge.client.BufferBudget;
+import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
@@ -12,28 +13,31 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the upstreams of an object and requests it (docs/internals/decisions/0010). First come
  * the peers that have it, lowest recent latency first, which only respond from their caches. Then
  * comes the peer that fetches it for the whole cluster and stores it. The origin is last. If this
- * edge is the one that should fetch the object, it uses the origin directly.
+ * edge is the one that should fetch the object, it uses the origin directly. An upload comes only
+ * from its holders.
  *
  * <p>Safe from any thread; each call belongs to its event loop.
  */
@@ -55,6 +59,7 @@ public final class UpstreamSelector {
     private final ObjectCatalog objects;
     private final Cluster cluster;
     private final EdgeCounters counters;
+    private final EdgeClock clock;
     private volatile PeerSet peerSet = PeerSet.ALONE;
     private volatile PeerKey ownKey = PeerKey.NONE;
 
@@ -72,12 +77,13 @@ public final class UpstreamSelector {
         this.objects = objects;
         this.cluster = cluster;
         this.counters = counters;
+        this.clock = environment.clock();
     }
 
     /** Replaces the set of peers. Connections to peers that left close by themselves. */
     public void replacePeers(PeerSet next) {
         peerSet = next;
-        peers.retain(next.others().stream().map(Peer::address).toList());
+        peers.retain(next.all().stream().map(Peer::address).toList());
     }
 
     /** Replaces the key that identifies this edge to its peers. */
@@ -142,12 +148,55 @@ public final class UpstreamSelector {
      */
     public UpstreamCall fetch(EventLoop loop, FetchRequest fetchRequest, OriginListener listener) {
         UpstreamCall call = new UpstreamCall(this, loop, fetchRequest, listener);
-        if (fetchRequest.toPeers() == null || peerSet.others().isEmpty()) {
+        if (CacheKey.isPage(fetchRequest.key())
+                && (fetchRequest.toPeers() == null || peerSet.others().isEmpty())) {
             loop.execute(() -> call.start(sources(call, fetchRequest, null)));
         } else {
             call.locate();
         }
         return call;
+    }
+
+    /**
+     * Returns the edges in service, in the order in which they should get the copy of an upload.
+     */
+    public List<Peer> rankedPeers(String key) {
+        return peerSet.ranked(key);
+    }
+
+    /** Returns the edge of a member, drained or not; null if it is this one or unknown. */
+    public @Nullable Peer peer(int member) {
+        return peerSet.all().stream()
+                .filter(each -> each.member() == member)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** Sends a step of an upload to a peer. Calls back like {@link #fetch}. */
+    public OriginCall ask(
+            EventLoop loop, Peer peer, String key, UploadStep step, OriginListener listener) {
+        return peers.fetch(loop, peer.address(), request(key, step), listener);
+    }
+
+    private RequestHead request(String key, UploadStep step) {
+        PeerRequestInfo info =
+                new PeerRequestInfo(self(), cluster.lastPurgeIndex(), 0, false, ownKey.text());
+        Fields fields =
+                Fields.of(PeerRequestInfo.NAME, info.fieldValue() + ", " + step.fieldValue());
+        return new RequestHead("GET", "https", "", "/cache/" + key, fields);
+    }
+
+    /** Returns whether the catalog lists an upload, which only {@link #holdersOf} it can serve. */
+    boolean isUpload(Known known) {
+        return known.isUpload(clock.millis());
+    }
+
+    /** Returns the peers that hold an upload, lowest recent latency first. */
+    List<Upstream> holdersOf(UpstreamCall call, Known upload) {
+        RequestHead request = request(upload.key(), new UploadStep(UploadStep.Kind.READ, 0, 0));
+        return holders(peerSet.all(), upload)
+                .<Upstream>map(peer -> new PeerUpstream(call, peer, request))
+                .toList();
     }
 
     /** Returns the budget for buffered bodies. */
@@ -177,7 +226,10 @@ public final class UpstreamSelector {
             List<Peer> fetchers =
                     group == null ? List.of() : edges.ahead(fetchRequest.key(), this::isUsable);
             Map<Peer, Boolean> candidates = new LinkedHashMap<>();
-            for (Peer holder : known == null ? List.<Peer>of() : holders(edges, known)) {
+            for (Peer holder :
+                    known == null
+                            ? List.<Peer>of()
+                            : holders(edges.others(), known).limit(MAX_HOLDERS).toList()) {
                 candidates.put(holder, !fetchers.isEmpty() && fetchers.getFirst().equals(holder));
             }
             fetchers.stream()
@@ -213,22 +265,14 @@ public final class UpstreamSelector {
         return !peers.isBackingOff(peer.address());
     }
 
-    private List<Peer> holders(PeerSet edges, Known known) {
-        Map<PeerAddress, Peer> byAddress = new HashMap<>();
-        for (int member : known.holders()) {
-            Peer peer = edges.peer(member);
-            if (peer != null && isUsable(peer)) {
+    private Stream<Peer> holders(List<Peer> edges, Known known) {
+        Map<PeerAddress, Peer> byAddress = new LinkedHashMap<>();
+        for (Peer peer : edges) {
+            if (known.holders().contains(peer.member()) && isUsable(peer)) {
                 byAddress.put(peer.address(), peer);
             }
         }
-        List<Peer> ordered = new ArrayList<>(MAX_HOLDERS);
-        for (PeerAddress address : peers.order(byAddress.keySet())) {
-            Peer peer = byAddress.get(address);
-            if (peer != null && ordered.size() < MAX_HOLDERS) {
-                ordered.add(peer);
-            }
-        }
-        return ordered;
+        return peers.order(byAddress.keySet()).stream().map(byAddress::get);
     }
 
     PeerClient peers() {
@@ -241,10 +285,12 @@ public final class UpstreamSelector {
 
     /**
      * Returns whether a peer's response is still valid here: no purge that this edge knows of
-     * covers it. If the peer has applied the same purges this is always true.
+     * covers it. If the peer has applied the same purges this is always true. An upload has no
+     * other source, so its holder decides.
      */
     boolean isCurrent(String key, PeerResponseInfo info, Fields fields) {
         return info.asOfIndex() == PeerResponseInfo.NOW
+                || info.isUpload()
                 || cluster.activePurges().verdict(info.asOfIndex(), key, TagHashes.ofPeer(fields))
                         == Verdict.CURRENT;
     }

@@ -15,7 +15,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -124,8 +123,14 @@ final class ClusterCommands {
     }
 
     /** Replaces all objects under a key by one on this edge. Calls back like {@link #purge}. */
-    void supersede(Exchange exchange, ObjectCatalog.Held held, Consumer<Outcome> done) {
-        objectCatalog.supersede(held, onEventLoop(exchange, ofKey(held.key(), done)));
+    void supersede(
+            Exchange exchange,
+            ObjectCatalog.Held held,
+            long version,
+            List<Integer> others,
+            Consumer<Outcome> done) {
+        objectCatalog.supersede(
+                held, version, others, onEventLoop(exchange, ofKey(held.key(), done)));
     }
 
     /** Purges one key. Calls back like {@link #purge}. */
@@ -169,29 +174,26 @@ final class ClusterCommands {
             if (exchange.eventLoop().inEventLoop()) {
                 done.accept(outcome);
             } else {
-                execute(exchange, () -> done.accept(outcome));
+                exchange.execute(() -> done.accept(outcome));
             }
         };
     }
 
-    /** Runs an action on an exchange's event loop, never within this call. */
-    static void execute(Exchange exchange, Runnable work) {
-        try {
-            exchange.eventLoop().execute(work);
-        } catch (RejectedExecutionException stopped) {
-            // The edge has been closed, and the exchange with it.
-            return;
-        }
-    }
-
     /** Responds 202 with the nodes that may still serve what a purge or PUT has replaced. */
     void respondPending(Exchange exchange, Outcome.Pending pending) {
+        respondPending(exchange, pending, Fields.EMPTY);
+    }
+
+    /** Does the same with additional fields. */
+    void respondPending(Exchange exchange, Outcome.Pending pending, Fields more) {
         // Where no node serves after its lease, the question for uploads has the same answer.
         boolean isUpload =
                 !exchange.request().method().equals("POST")
                         && pending.nodes().stream().allMatch(each -> each.staleMillis() == 0);
         Fields location =
-                Fields.of("Location", "/purge/" + pending.index() + (isUpload ? UPLOADS : ""));
+                more.toBuilder()
+                        .add("Location", "/purge/" + pending.index() + (isUpload ? UPLOADS : ""))
+                        .build();
         syntheticResponses.json(exchange, 202, json(pending.index(), pending.nodes()), location);
     }
 

@@ -31,7 +31,7 @@ final class DeleteHandler {
                         .lock(
                                 key,
                                 deleteHandler.condition.lockMode(),
-                                work -> ClusterCommands.execute(exchange, work),
+                                exchange::execute,
                                 deleteHandler::purge);
         if (!entered) {
             shared.responses().overloaded(exchange);

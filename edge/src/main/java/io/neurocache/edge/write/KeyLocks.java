@@ -1,7 +1,6 @@
 package io.neurocache.edge.write;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.store.Variants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ import java.util.concurrent.Executor;
  */
 final class KeyLocks {
     /** The maximum number of concurrent writes of a key. */
-    static final int MAX_SHARED = Variants.MAX_PUTS;
+    static final int MAX_SHARED = 8;
 
     private final Map<String, KeyLock> locks = new ConcurrentHashMap<>();
     private final int maxWaiting;

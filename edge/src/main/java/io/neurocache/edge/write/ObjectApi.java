@@ -9,12 +9,15 @@ import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.upstream.UpstreamSelector;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +38,8 @@ public final class ObjectApi {
             ResponseStore store,
             Variants variants,
             StagedPuts stagedPuts,
+            StagedPutResolver resolver,
+            UpstreamSelector upstreams,
             KeyLocks keyLocks,
             Cluster cluster,
             ClusterCommands commands,
@@ -57,6 +62,8 @@ public final class ObjectApi {
      */
     public ObjectApi(
             StoredObjects objects,
+            StagedPutResolver resolver,
+            UpstreamSelector upstreams,
             Cluster cluster,
             ObjectCatalog objectCatalog,
             Supplier<NameParser> names,
@@ -70,6 +77,8 @@ public final class ObjectApi {
                         objects.store(),
                         objects.variants(),
                         objects.stagedPuts(),
+                        resolver,
+                        upstreams,
                         new KeyLocks(limits.maxWaiters()),
                         cluster,
                         new ClusterCommands(
@@ -89,6 +98,11 @@ public final class ObjectApi {
     /** Handles {@code PUT /cache/{key}}. */
     public void put(Exchange exchange, String key) {
         PutHandler.start(shared, exchange, key);
+    }
+
+    /** Handles a peer's request to copy, publish or drop an upload. */
+    public void hold(Exchange exchange, String key, UploadStep step) {
+        new UploadCopies(shared, exchange.eventLoop(), key, step.version()).handle(exchange, step);
     }
 
     /** Handles {@code DELETE /cache/{key}}. */

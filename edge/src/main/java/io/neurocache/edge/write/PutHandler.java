@@ -1,15 +1,17 @@
 package io.neurocache.edge.write;
 
 import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.catalog.ObjectCatalog.Content;
+import io.neurocache.edge.catalog.ObjectCatalog.Held;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
@@ -17,26 +19,32 @@ import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.MediaTypes;
 import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StagedPuts;
+import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.store.StoredKey;
-import io.neurocache.edge.store.Variants;
-import io.neurocache.slab.Slab;
+import io.neurocache.edge.upstream.PeerSet.Peer;
+import io.neurocache.edge.write.UploadCopies.Result;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code PUT /cache/{key}}. The body is written to the slab as it arrives. The complete
- * object is staged in the slab, and the key is purged on every edge; only then is the object
- * published and the client gets its response. No client sees the new version and then the old one,
- * and a crash in between loses neither ({@link StagedPuts}).
+ * object is staged here and on a second node ({@link UploadCopies}). Then one log entry purges the
+ * key and names the new version and its holders, which publish it when the entry is confirmed
+ * ({@link StagedPuts}). No client sees the new version and then the old one, and a crash loses
+ * neither.
  *
- * <p>If the client disconnects during the purge, the object is published anyway: what it replaces
- * is already gone.
+ * <p>If the client disconnects after the body, the PUT continues.
  *
  * <p>Confined to the exchange's event loop.
  */
 final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
+    /** The field of a response that says on how many nodes the upload is stored. */
+    private static final String COPIES = "NeuroCache-Copies";
+
     /** The default of {@code curl --data}, which says nothing about the content. */
     private static final String FORM = "application/x-www-form-urlencoded";
 
@@ -62,21 +70,14 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private final ObjectWriter writer;
     private final BodyDigest digest = new BodyDigest();
     private final long startNanos;
-    private Phase phase = Phase.RECEIVING;
+    private final long version;
+    private final UploadCopies copies;
+    private boolean isReceiving = true;
 
-    /** Its slot among the PUTs of the key that record purges; valid in {@link Phase#PURGING}. */
-    private int trackerSlot;
+    /** The node with the second copy, and since when it has that. */
+    private @Nullable Peer second;
 
-    /** The staged object with a reference. */
-    private long staged = Slab.NONE;
-
-    private enum Phase {
-        /** Receiving the body. */
-        RECEIVING,
-        /** The body is complete; waiting for other writes of the key and for the purge. */
-        PURGING,
-        DONE
-    }
+    private long copiedNanos;
 
     private PutHandler(
             ObjectApi.Shared shared, Exchange exchange, String key, WritePreconditions condition) {
@@ -85,6 +86,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         this.key = key;
         this.condition = condition;
         this.startNanos = shared.clock().nanoTime();
+        this.version = shared.environment().random().nextLong(1, UploadStep.MAX_VERSION);
+        this.copies = new UploadCopies(shared, exchange.eventLoop(), key, version);
         this.storedFields = storedFields(exchange.request().fields(), key);
         this.writer =
                 shared.store().headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
@@ -127,27 +130,17 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         if (type != null) {
             storedFields.add("Content-Type", type);
         }
-        String tag = HexFormat.of().toHexDigits(shared.environment().random().nextLong());
+
         storedFields.add("Date", HttpDate.format(now));
         storedFields.add("Last-Modified", HttpDate.format(now));
-        storedFields.add("ETag", '"' + tag + '"');
+        storedFields.add("ETag", '"' + HexFormat.of().toHexDigits(version) + '"');
         return storedFields.add("Accept-Ranges", "bytes").build();
-    }
-
-    private byte[] meta(long asOfIndex) {
-        Freshness freshness = freshness(storedFields, shared.clock().millis());
-        return StoredHead.encode(
-                StoredHead.Provenance.UPLOAD, 0, 200, freshness, asOfIndex, storedFields);
-    }
-
-    private static Freshness freshness(Fields fields, long now) {
-        return Freshness.ofUpload(new ResponseHead(200, fields), new ResponseTimes(now, now));
     }
 
     @Override
     public void data(ByteBuf data) {
         try {
-            if (phase == Phase.RECEIVING) {
+            if (isReceiving) {
                 write(data);
             }
         } finally {
@@ -174,129 +167,135 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     @Override
     public void end(Fields trailers) {
-        if (phase != Phase.RECEIVING) {
+        if (!isReceiving) {
             return;
         }
-        byte[] stagedKey = StoredKey.ofPut(CacheKey.bytes(key), 0);
-        if (!shared.store().fits(stagedKey, meta(0), writer.written())) {
-            // Checked before the old object is purged: a head with hundreds of fields may not fit.
-            noSpace();
-            return;
-        }
-        phase = Phase.PURGING;
-        boolean entered =
-                shared.keyLocks()
-                        .lock(
-                                key,
-                                condition.lockMode(),
-                                work -> ClusterCommands.execute(exchange, work),
-                                this::stageAndPurge);
-        if (!entered) {
+        isReceiving = false;
+        if (!shared.keyLocks().lock(key, condition.lockMode(), exchange::execute, this::stage)) {
             abandon();
             shared.responses().overloaded(exchange);
         }
     }
 
-    private void stageAndPurge() {
+    private void stage() {
         if (!condition.holds()) {
             shared.keyLocks().unlock(key);
             abandon();
             shared.responses().preconditionFailed(exchange);
             return;
         }
-        // First, because StagedPuts leaves keys alone whose purges are being recorded.
-        trackerSlot = shared.variants().trackPurges(key);
-        staged =
-                writer.commit(
-                        StoredKey.ofPut(CacheKey.bytes(key), trackerSlot),
-                        meta(shared.cluster().appliedIndex()));
-        if (staged == Slab.NONE) {
-            releaseAll();
+        long now = shared.clock().millis();
+        Freshness freshness =
+                Freshness.ofUpload(
+                        new ResponseHead(200, storedFields), new ResponseTimes(now, now));
+        byte[] meta =
+                StoredHead.encode(
+                        StoredHead.Provenance.UPLOAD,
+                        0,
+                        200,
+                        freshness,
+                        shared.cluster().appliedIndex(),
+                        storedFields);
+        Staged staged = shared.stagedPuts().stage(key, version, writer, meta);
+        if (staged == null) {
+            shared.keyLocks().unlock(key);
             noSpace();
             return;
         }
-        shared.store().slab().stage(staged);
-        shared.commands().supersede(exchange, held(), this::onPurged);
-    }
-
-    private ObjectCatalog.Held held() {
-        long now = shared.clock().millis();
-        long expires = now / 1000 + freshness(storedFields, now).ttlSeconds(now);
-        ObjectCatalog.Content content =
-                new ObjectCatalog.Content(writer.written(), digest.finish(), Math.max(0, expires));
-        return new ObjectCatalog.Held(key, content);
-    }
-
-    private void onPurged(Cluster.Outcome outcome) {
-        switch (outcome) {
-            case Cluster.Outcome.Done(long index, boolean isFound) ->
-                    publish(outcome, index, isFound);
-            case Cluster.Outcome.Pending(long index, boolean isFound, var _) ->
-                    publish(outcome, index, isFound);
-            case Cluster.Outcome.Unknown unknown -> {
-                boolean isRejected =
-                        switch (unknown.reason()) {
-                            case REJECTED, OVERLOADED -> true;
-                            case NO_LEADER, TIMEOUT -> false;
-                        };
-                phase = Phase.DONE;
-                if (isRejected) {
-                    shared.store().slab().remove(staged);
-                } else {
-                    shared.stagedPuts().add(key);
+        staged.setAttended(true);
+        long expires = Math.max(0, now / 1000 + freshness.ttlSeconds(now));
+        Held held = new Held(key, new Content(writer.written(), digest.finish(), expires));
+        copies.copy(result -> {
+            switch (result) {
+                case Result.Copied(Peer peer) -> commit(staged, held, peer);
+                case Result.Alone() -> commit(staged, held, null);
+                case Result.Full() -> {
+                    drop(staged);
+                    shared.responses()
+                            .text(
+                                    exchange,
+                                    507,
+                                    "No other node has space for a second copy. Nothing was"
+                                            + " changed.");
                 }
-                releaseAll();
-                shared.commands().respondUnconfirmed(exchange, unknown);
+                case Result.Unreachable() -> {
+                    drop(staged);
+                    shared.responses()
+                            .unavailable(
+                                    exchange,
+                                    "No other node could store a second copy. Nothing was changed:"
+                                            + " try again.");
+                }
             }
-        }
+        });
     }
 
-    private void publish(Cluster.Outcome outcome, long index, boolean isFound) {
-        ActivePurges activePurges = shared.cluster().activePurges();
-        Variants.Put put = shared.variants().put(staged, meta(index), key, index, activePurges);
-        if (put == Variants.Put.NO_SPACE) {
-            // The cluster's catalog lists it here: StagedPuts publishes it later or reports it
-            // gone.
-            shared.stagedPuts().add(key);
-        }
-        releaseAll();
-        phase = Phase.DONE;
-        switch (put) {
-            case CREATED -> stored(outcome, isFound ? 204 : 201);
-            case REPLACED -> stored(outcome, 204);
-            case SUPERSEDED -> {
-                // Published and purged again by a later purge than its own.
-                shared.counters().superseded.increment();
-                respond(outcome, isFound ? 204 : 201);
-            }
-            case NO_SPACE -> noSpace();
-        }
+    private void commit(Staged staged, Held held, @Nullable Peer peer) {
+        second = peer;
+        copiedNanos = shared.clock().nanoTime();
+        List<Integer> others = peer == null ? List.of() : List.of(peer.member());
+        shared.commands()
+                .supersede(exchange, held, version, others, outcome -> committed(staged, outcome));
     }
 
-    private void releaseAll() {
-        if (staged != Slab.NONE) {
-            shared.store().slab().release(staged);
+    /** Handles the outcome of the log entry. Unless it is final, the holders find out later. */
+    private void committed(Staged staged, Outcome outcome) {
+        if (outcome instanceof Outcome.Unknown(Cluster.Reason reason, String _)
+                && (reason == Cluster.Reason.REJECTED || reason == Cluster.Reason.OVERLOADED)) {
+            tellSecond(UploadStep.Kind.DROP, 0);
+            shared.stagedPuts().drop(staged);
         }
-        shared.variants().untrackPurges(key, trackerSlot);
+        long index = shared.resolver().confirm(outcome);
+        StagedPuts.Result result = index == 0 ? StagedPuts.Result.STAGED : publish(staged, index);
+        staged.setAttended(false);
         shared.keyLocks().unlock(key);
-    }
+        // A second node that has waited long for the entry may have dropped its copy.
+        boolean hasSecond =
+                second != null
+                        && shared.clock().nanoTime() - copiedNanos
+                                < StagedPutResolver.DROP_AFTER.toNanos() / 2;
 
-    private void stored(Cluster.Outcome outcome, int status) {
-        shared.counters().stored.increment();
-        long micros = Math.max(0, (shared.clock().nanoTime() - startNanos) / 1_000);
-        CacheObserver.FillInfo how =
-                new CacheObserver.FillInfo(writer.written(), CacheObserver.FillInfo.CLIENT, micros);
-        shared.observer().stored(key, CacheObserver.NO_ID, how);
-        respond(outcome, status);
-    }
-
-    private void respond(Cluster.Outcome outcome, int status) {
-        if (outcome instanceof Cluster.Outcome.Pending pending) {
-            shared.commands().respondPending(exchange, pending);
-            return;
+        Fields fields =
+                Fields.of(
+                        "ETag",
+                        Objects.requireNonNull(storedFields.first("ETag")),
+                        COPIES,
+                        hasSecond ? "2" : "1");
+        switch (outcome) {
+            case Outcome.Unknown unknown -> shared.commands().respondUnconfirmed(exchange, unknown);
+            case Outcome _ when result == StagedPuts.Result.LOST -> noSpace();
+            case Outcome.Pending pending ->
+                    shared.commands().respondPending(exchange, pending, fields);
+            case Outcome.Done done ->
+                    shared.responses().empty(exchange, done.isFound() ? 204 : 201, fields);
         }
-        String tag = Objects.requireNonNull(storedFields.first("ETag"));
-        shared.responses().empty(exchange, status, Fields.of("ETag", tag));
+    }
+
+    private StagedPuts.Result publish(Staged staged, long index) {
+        tellSecond(UploadStep.Kind.PUBLISH, index);
+        StagedPuts.Result result = shared.resolver().publish(staged, index);
+        if (result == StagedPuts.Result.SUPERSEDED) {
+            shared.counters().superseded.increment();
+        } else if (result != StagedPuts.Result.LOST) {
+            shared.counters().stored.increment();
+            long micros = Math.max(0, (shared.clock().nanoTime() - startNanos) / 1_000);
+            CacheObserver.FillInfo how =
+                    new CacheObserver.FillInfo(
+                            writer.written(), CacheObserver.FillInfo.CLIENT, micros);
+            shared.observer().stored(key, CacheObserver.NO_ID, how);
+        }
+        return result;
+    }
+
+    private void tellSecond(UploadStep.Kind kind, long index) {
+        if (second != null) {
+            copies.tell(second, kind, index);
+        }
+    }
+
+    private void drop(Staged staged) {
+        shared.stagedPuts().drop(staged);
+        shared.keyLocks().unlock(key);
     }
 
     @Override
@@ -322,13 +321,13 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     /** Drops the object if its body is incomplete. */
     private void abandonBody() {
-        if (phase == Phase.RECEIVING) {
+        if (isReceiving) {
             abandon();
         }
     }
 
     private void abandon() {
-        phase = Phase.DONE;
+        isReceiving = false;
         writer.abort();
     }
 

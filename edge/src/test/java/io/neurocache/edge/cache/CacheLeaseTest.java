@@ -144,7 +144,7 @@ class CacheLeaseTest {
             assertEquals(503, refused.statusCode());
             assertEquals("1", refused.headers().firstValue("Retry-After").orElse(""));
             assertTrue(refused.body().contains("partitioned from its cluster"), refused.body());
-            assertEquals(404, rig.get("/cache/other").statusCode());
+            assertEquals(503, rig.get("/cache/other").statusCode());
 
             rig.cluster().regainLease();
             assertEquals("mine", rig.get(PATH).body());

@@ -100,7 +100,7 @@ class CatalogReporterTest {
         rig.put("a", BODY);
         rig.pass(SHORT_WAIT);
         byte[] key = "a".getBytes(StandardCharsets.ISO_8859_1);
-        rig.put(StoredKey.ofVariant(key, 7_777), ReporterRig.head(), BODY);
+        rig.put(StoredKey.ofVariant(key, -7_777), ReporterRig.head(), BODY);
         rig.put(key, list, new byte[0]);
         rig.settle();
         assertEquals(Map.of(), rig.directory.here(), "the plain one was told to be gone");

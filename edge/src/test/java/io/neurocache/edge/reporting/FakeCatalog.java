@@ -143,6 +143,7 @@ final class FakeCatalog implements ObjectCatalog {
                 Objects.requireNonNull(objects.get(key)),
                 List.copyOf(at),
                 at.contains(SELF),
+                0,
                 0);
     }
 
@@ -194,7 +195,8 @@ final class FakeCatalog implements ObjectCatalog {
     }
 
     @Override
-    public void supersede(Held held, Consumer<Cluster.Outcome> answer) {
+    public void supersede(
+            Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> answer) {
         throw new AssertionError("the reporter must not call supersede");
     }
 

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +26,7 @@ class PlacementReporterTest {
     private ReporterRig rig;
     private final FakeCatalog directory = new FakeCatalog();
     private final ChangedKeys changed = new ChangedKeys();
-    private final List<String> noted = new ArrayList<>();
+
     private Predicate<String> isStaged = _ -> false;
     private PlacementReporter placementReporter;
     private long nanos = 1;
@@ -44,22 +42,11 @@ class PlacementReporterTest {
                         () -> Instant.ofEpochMilli(ReporterRig.NOW_MILLIS));
         ReportVerifier reportVerifier =
                 new ReportVerifier(reportableObjects, changed, directory, () -> true, () -> {});
-        PlacementReporter.Staged aside =
-                new PlacementReporter.Staged() {
-                    @Override
-                    public boolean holds(String key) {
-                        return isStaged.test(key);
-                    }
 
-                    @Override
-                    public void note(String key) {
-                        noted.add(key);
-                    }
-                };
         placementReporter =
                 new PlacementReporter(
                         reportableObjects,
-                        aside,
+                        key -> isStaged.test(key),
                         changed,
                         directory,
                         () -> appliedIndex,
@@ -108,7 +95,7 @@ class PlacementReporterTest {
         believed();
         isStaged = _ -> true;
         runOnce();
-        assertEquals(List.of("k"), noted);
+        assertEquals(1, changed.size(), "it is looked up again");
         assertEquals(0, directory.placeCalls());
         assertTrue(directory.isAt("k", FakeCatalog.SELF));
     }
@@ -118,7 +105,7 @@ class PlacementReporterTest {
         believed();
         runOnce();
         assertFalse(directory.isAt("k", FakeCatalog.SELF));
-        assertEquals(List.of(), noted);
+        assertEquals(0, changed.size());
     }
 
     @Test

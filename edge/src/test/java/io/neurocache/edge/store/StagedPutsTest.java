@@ -3,256 +3,243 @@ package io.neurocache.edge.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.coherence.ActivePurges;
+import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.eviction.LruPolicy;
+import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.ReprDigest;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.ResponseTimes;
+import io.neurocache.edge.store.StagedPuts.Result;
+import io.neurocache.edge.store.StagedPuts.Staged;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to a staged object if the outcome of its purge is unknown. */
+/** What becomes of a staged upload, also if nobody tells its holder the outcome. */
+@SuppressWarnings("NullAway.Init") // by open
 class StagedPutsTest {
     private static final String KEY = "img/k";
-    private static final byte[] BODY = "the body".getBytes(ISO_8859_1);
-    private static final long INDEX = 5;
+    private static final Duration SOON = Duration.ofSeconds(2);
+    private static final Duration LONG = StagedPutResolver.DROP_AFTER.plus(SOON);
 
-    @TempDir Path folder = Path.of("");
-
-    private final ActivePurges activePurges = new ActivePurges(64);
-    private final Instant now = Instant.now();
-
-    @SuppressWarnings("NullAway.Init") // by open
+    @TempDir Path folder;
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final FakeCluster cluster =
+            new FakeCluster((index, purge) -> this.objects.apply(index, purge));
+    private final ObjectCatalog catalog = new SharedCatalog().of(1, cluster);
     private ResponseStore store;
-
-    @SuppressWarnings("NullAway.Init") // by open
-    private Variants variants;
-
-    @SuppressWarnings("NullAway.Init") // by open
-    private StagedPuts stagedPuts;
-
-    private Instant clock = now;
+    private StoredObjects objects;
+    private StagedPutResolver resolver;
 
     @BeforeEach
     void open() throws IOException {
-        store =
-                ResponseStore.open(
-                        SlabConfig.of(folder.resolve("slab"), 16 << 20),
-                        LruPolicy::new,
-                        EvictionListener.NONE,
-                        new EdgeCounters());
-        variants = new Variants(store, 8, EdgeEnvironment.real());
-        stagedPuts = new StagedPuts(store, variants, () -> clock);
+        channel.freezeTime();
+        var environment = new LoopEnvironment(channel.eventLoop(), Instant.EPOCH, new Random(0));
+        EdgeCounters counters = new EdgeCounters();
+        SlabConfig config = SlabConfig.of(folder.resolve("slab"), 16 << 20);
+        store = ResponseStore.open(config, LruPolicy::new, EvictionListener.NONE, counters);
+        objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
+        resolver = new StagedPutResolver(objects.stagedPuts(), cluster, catalog, environment);
+        resolver.start();
     }
 
     @AfterEach
     void close() throws IOException {
+        resolver.close();
+        objects.close();
+        assertEquals(0, store.slab().heldObjects());
         store.close();
     }
 
-    private void put(byte[] slabKey, byte[] body) {
-        Freshness freshness =
-                new Freshness(
-                        now.toEpochMilli(),
-                        0,
-                        600_000,
-                        0,
-                        0,
-                        false,
-                        false,
-                        Freshness.Source.EXPLICIT);
-        byte[] head =
-                StoredHead.encode(
-                        StoredHead.Provenance.UPLOAD,
-                        0,
-                        200,
-                        freshness,
-                        0,
-                        Fields.of("Cache-Tag", "t"));
-        ObjectWriter writer = store.headlessWriter(slabKey, body.length);
-        assertEquals(WriteResult.OK, writer.write(Unpooled.wrappedBuffer(body)));
-        long handle = writer.commit(head);
-        assertNotEquals(Slab.NONE, handle);
-        if (StoredKey.isPut(slabKey)) {
-            store.slab().stage(handle);
-        }
-        store.slab().release(handle);
-    }
-
-    private void stagePut() {
-        put(StoredKey.ofPut(KEY.getBytes(ISO_8859_1), 2), BODY);
-        stagedPuts.add(KEY);
-    }
-
-    private static ObjectCatalog.Known known(byte[] body, boolean isHere) throws Exception {
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(body);
-        ObjectCatalog.Content content =
-                new ObjectCatalog.Content(body.length, ReprDigest.ofSha256(hash), 0);
-        return new ObjectCatalog.Known(KEY, content, List.of(isHere ? 1 : 2), isHere, INDEX);
-    }
-
     @Test
-    void aFetchedObjectInTheCatalogIsNotTheStagedOne() throws Exception {
-        stagePut();
-        ObjectCatalog.Known known = known(BODY, true);
-        ObjectCatalog.Known filled =
-                new ObjectCatalog.Known(KEY, known.content(), known.holders(), true, 0);
-        assertFalse(resolves(List.of(filled)));
-        assertTrue(stagedPuts.isStaged(KEY));
-    }
+    void ofConcurrentUploadsTheOneInTheCatalogIsPublishedAfterARestart() throws IOException {
+        stage(1, "one");
+        stage(2, "two");
+        commit(2);
+        commit(1);
+        restart();
 
-    private boolean resolves(List<ObjectCatalog.Known> known) {
-        stagedPuts.beginResolving();
-        return stagedPuts.resolve(known, activePurges).equals(List.of(KEY));
-    }
+        pass(LONG);
 
-    /** Returns the keys to resolve. */
-    private List<String> keys() {
-        List<String> keys = stagedPuts.beginResolving();
-        stagedPuts.cancelResolving();
-        return keys;
-    }
-
-    /** Returns the index of the object under the key; -1 if there is none. */
-    private long asOfIndex() {
-        long handle = store.acquire(KEY.getBytes(ISO_8859_1));
-        if (handle == Slab.NONE) {
-            return -1;
-        }
-        StoredHead head = StoredHead.read(store.slab().meta(handle));
-        store.slab().release(handle);
-        return head == null ? -1 : head.asOfIndex();
-    }
-
-    @Test
-    void anObjectInTheCatalogIsPublishedAsOfItsPurge() throws Exception {
-        stagePut();
-        assertTrue(resolves(List.of(known(BODY, true))));
-        assertEquals(INDEX, asOfIndex());
-        assertFalse(stagedPuts.isStaged(KEY));
-        assertEquals(List.of(), keys());
+        assertEquals("one", published());
         assertEquals(1, store.slab().stats().objects());
     }
 
     @Test
-    void anObjectThatIsNotInTheCatalogIsDroppedAfterATimeout() throws Exception {
-        stagePut();
-        assertFalse(resolves(List.of()));
-        assertFalse(resolves(List.of(known(BODY, false))), "it is another edge's");
-        assertFalse(resolves(List.of(known("another".getBytes(ISO_8859_1), true))));
-        assertFalse(resolves(List.of(known("the bodY".getBytes(ISO_8859_1), true))));
-        assertTrue(stagedPuts.isStaged(KEY));
-        clock = now.plus(StagedPuts.DROP_AFTER).plusSeconds(2);
-        assertTrue(resolves(List.of()));
-        assertFalse(stagedPuts.isStaged(KEY));
-        assertEquals(-1, asOfIndex());
+    void anUploadIsNotPublishedWhileANodeWithALeaseMayServeTheOldOne() throws IOException {
+        stage(1, "one");
+        cluster.cutOff(new PendingNode(7, 8000, 0));
+        commit(1);
+        pass(LONG);
+        assertNull(published());
+
+        cluster.cutOff(new PendingNode(7, 0, 3_600_000));
+        pass(SOON);
+        assertEquals("one", published());
+    }
+
+    @Test
+    void anUploadWithoutAnEntryIsDroppedAfterATimeoutAndOnlyWithALease() {
+        stage(1, "one");
+        pass(StagedPutResolver.DROP_AFTER.minus(SOON));
+        cluster.loseLease(0);
+        pass(LONG);
+        assertTrue(objects.stagedPuts().isStaged(KEY));
+
+        cluster.regainLease();
+        pass(SOON);
+        assertFalse(objects.stagedPuts().isStaged(KEY));
         assertEquals(0, store.slab().stats().objects());
     }
 
     @Test
-    void aPublishedObjectIsNotReplaced() throws Exception {
-        put(KEY.getBytes(ISO_8859_1), BODY);
-        stagePut();
-        assertFalse(resolves(List.of(known(BODY, true))), "its purge was not committed");
-        assertEquals(0, asOfIndex());
+    void anUploadIsKeptWhileItsPutIsRunning() {
+        stage(1, "one").setAttended(true);
+        pass(LONG);
+        assertTrue(objects.stagedPuts().isStaged(KEY));
     }
 
     @Test
-    void anObjectCoveredByALaterPurgeIsDropped() throws Exception {
-        stagePut();
-        activePurges.apply(INDEX + 1, new Purge(Purge.Target.TAGS, List.of("t"), false));
-        assertTrue(resolves(List.of(known(BODY, true))));
-        assertEquals(-1, asOfIndex());
-        assertFalse(stagedPuts.isStaged(KEY));
-    }
+    void aPurgeAfterTheEntryWinsAlthoughTheCatalogStillListsIt() throws IOException {
+        for (Purge purge :
+                List.of(Purge.key(KEY), new Purge(Purge.Target.TAGS, List.of("t"), false))) {
+            stage(1, "one");
+            commit(1);
+            cluster.apply(purge);
+            pass(SOON);
 
-    @Test
-    void aPurgeAfterTheCatalogsReplyIsDetected() throws Exception {
-        stagePut();
-        assertEquals(List.of(KEY), stagedPuts.beginResolving());
-        List<ObjectCatalog.Known> answer = List.of(known(BODY, true));
-        variants.purge(KEY, INDEX + 1);
-        assertEquals(List.of(KEY), stagedPuts.resolve(answer, activePurges));
-        assertEquals(-1, asOfIndex());
-        assertFalse(stagedPuts.isStaged(KEY));
-        assertEquals(0, variants.purgeTrackers(KEY));
-    }
-
-    @Test
-    void aKeyWithANewPutInProgressIsSkipped() throws Exception {
-        stagePut();
-        stagedPuts.beginResolving();
-        int place = variants.trackPurges(KEY);
-        assertEquals(List.of(), stagedPuts.resolve(List.of(known(BODY, true)), activePurges));
-        assertTrue(stagedPuts.isStaged(KEY));
-        variants.untrackPurges(KEY, place);
-        assertTrue(resolves(List.of(known(BODY, true))));
-    }
-
-    @Test
-    void aKeyIsSkippedWhileAClientWaits() throws Exception {
-        stagePut();
-        int place = variants.trackPurges(KEY);
-        assertFalse(resolves(List.of(known(BODY, true))));
-        variants.untrackPurges(KEY, place);
-        assertTrue(resolves(List.of(known(BODY, true))));
-    }
-
-    @Test
-    void stagedObjectsAreFoundAfterARestart() throws Exception {
-        put("other".getBytes(ISO_8859_1), BODY);
-        stagePut();
-        store.close();
-        open();
-        assertEquals(List.of(KEY), keys());
-        assertTrue(resolves(List.of(known(BODY, true))));
-        assertEquals(INDEX, asOfIndex());
-    }
-
-    @Test
-    void ofConcurrentPutsTheOneInTheCatalogIsPublished() throws Exception {
-        byte[] other = "the bodY".getBytes(ISO_8859_1);
-        put(StoredKey.ofPut(KEY.getBytes(ISO_8859_1), 0), other);
-        stagePut();
-        assertFalse(resolves(List.of(known(BODY, true))), "one is left");
-        assertEquals(INDEX, asOfIndex());
-        clock = now.plus(StagedPuts.DROP_AFTER).plusSeconds(2);
-        assertTrue(resolves(List.of(known(BODY, true))));
-        assertEquals(1, store.slab().stats().objects());
-    }
-
-    @Test
-    void aKeyWithoutAStagedObjectIsResolved() {
-        stagedPuts.add(KEY);
-        assertTrue(resolves(List.of()));
-        assertEquals(List.of(), keys());
-    }
-
-    @Test
-    void theOldestKeysAreDroppedWhenFull() {
-        for (int i = 0; i < 1005; i++) {
-            stagedPuts.add("k" + i);
+            assertNull(published());
+            assertFalse(objects.stagedPuts().isStaged(KEY));
         }
-        assertEquals(1000, keys().size());
-        assertEquals("k5", keys().getFirst());
+    }
+
+    @Test
+    void anEarlierUploadDoesNotReplaceALaterOneThatIsNotAppliedYet() throws IOException {
+        Staged earlier = stage(1, "one");
+        assertEquals(Result.PUBLISHED, resolver.publish(stage(2, "two"), 21));
+        assertEquals(Result.SUPERSEDED, resolver.publish(earlier, 20));
+        assertEquals("two", published());
+    }
+
+    /** A deletion may have been applied before the restart, and not again. */
+    @Test
+    void afterARestartOnlyTheCatalogPublishes() throws IOException {
+        stage(1, "one");
+        restart();
+        Staged recovered = Objects.requireNonNull(objects.stagedPuts().find(KEY, 1));
+
+        assertEquals(Result.STAGED, resolver.publish(recovered, 11));
+        assertNull(published());
+    }
+
+    @Test
+    void theNumberOfStagedUploadsIsLimited() {
+        for (int i = 0; i < StagedPuts.MAX_STAGED; i++) {
+            assertTrue(tryToStage("k" + i, 1, "") != null);
+        }
+        assertNull(tryToStage(KEY, 1, "one"));
+    }
+
+    @Test
+    void fetchedObjectsEvictNoUploadAlsoAfterARestart() throws IOException {
+        resolver.publish(stage(1, "one"), 11);
+        stage(2, "two");
+        restart();
+
+        for (int i = 0; i < 400; i++) {
+            ObjectWriter writer = write("fetched" + i, "x".repeat(100_000));
+            store.slab().release(writer.commit(meta()));
+        }
+
+        assertEquals("one", published());
+        long staged = objects.stagedPuts().acquire(KEY, 2);
+        store.slab().release(staged);
+    }
+
+    @Test
+    void uploadsThatFillMoreThanHalfOfTheSlabAreEvicted() throws IOException {
+        resolver.publish(stage(1, "one"), 11);
+        for (int i = 0; i < 400; i++) {
+            Staged staged = Objects.requireNonNull(tryToStage("k" + i, 1, "x".repeat(100_000)));
+            assertEquals(Result.PUBLISHED, resolver.publish(staged, 11));
+        }
+        assertNull(published());
+    }
+
+    private Staged stage(long version, String body) {
+        return Objects.requireNonNull(tryToStage(KEY, version, body));
+    }
+
+    private @Nullable Staged tryToStage(String key, long version, String body) {
+        return objects.stagedPuts().stage(key, version, write(key, body), meta());
+    }
+
+    private ObjectWriter write(String key, String body) {
+        ObjectWriter writer = store.headlessWriter(key.getBytes(ISO_8859_1), body.length());
+        assertEquals(
+                WriteResult.OK, writer.write(Unpooled.wrappedBuffer(body.getBytes(ISO_8859_1))));
+        return writer;
+    }
+
+    private static byte[] meta() {
+        Fields fields = Fields.of("Cache-Tag", "t");
+        Freshness freshness =
+                Freshness.ofUpload(new ResponseHead(200, fields), new ResponseTimes(0, 0));
+        return StoredHead.encode(StoredHead.Provenance.UPLOAD, 0, 200, freshness, 0, fields);
+    }
+
+    private void commit(long version) {
+        var content = new ObjectCatalog.Content(3, new BodyDigest().finish(), 1000);
+        catalog.supersede(new ObjectCatalog.Held(KEY, content), version, List.of(), _ -> {});
+    }
+
+    private @Nullable String published() throws IOException {
+        long handle = store.acquire(KEY.getBytes(ISO_8859_1));
+        if (handle == Slab.NONE) {
+            return null;
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        store.copyBody(handle, body::write);
+        store.slab().release(handle);
+        return body.toString(ISO_8859_1);
+    }
+
+    private void restart() throws IOException {
+        close();
+        open();
+    }
+
+    private void pass(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis += 100) {
+            channel.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+            channel.runPendingTasks();
+        }
     }
 }

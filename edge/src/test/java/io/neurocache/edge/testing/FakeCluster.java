@@ -35,6 +35,7 @@ public final class FakeCluster implements Cluster {
     private volatile @Nullable Outcome refusal;
     private volatile long index = 10;
     private volatile long ordered = 10;
+    private volatile @Nullable Purge lastPurge;
 
     public FakeCluster(ToIntBiFunction<Long, Purge> executor) {
         this.executor = executor;
@@ -53,7 +54,13 @@ public final class FakeCluster implements Cluster {
         int found = executor.applyAsInt(next, purge);
         index = next;
         ordered = next;
+        lastPurge = purge;
         return new Outcome.Done(next, found > 0 || purge.target() != Purge.Target.KEYS);
+    }
+
+    /** Returns the purge that was applied last. */
+    @Nullable Purge lastPurge() {
+        return lastPurge;
     }
 
     /** Applies a log entry that is not a purge. */

@@ -3,12 +3,21 @@ package io.neurocache.edge.testing;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
-/** The catalog of an edge without peers: it lists nothing. Safe from any thread. */
+/**
+ * The catalog of an edge without peers: it lists only an upload that is the last entry of a {@link
+ * FakeCluster}. Safe from any thread.
+ */
 public final class LocalCatalog implements ObjectCatalog {
     private final Cluster cluster;
+    private final Map<Purge, LongFunction<Known>> uploads =
+            Collections.synchronizedMap(new IdentityHashMap<>());
 
     /** Creates a catalog that submits purges to a cluster. */
     public LocalCatalog(Cluster cluster) {
@@ -17,7 +26,10 @@ public final class LocalCatalog implements ObjectCatalog {
 
     @Override
     public void locate(List<String> keys, Consumer<List<Known>> callback) {
-        callback.accept(List.of());
+        LongFunction<Known> last =
+                cluster instanceof FakeCluster fake ? uploads.get(fake.lastPurge()) : null;
+        Known known = last == null ? null : last.apply(cluster.lastPurgeIndex());
+        callback.accept(known != null && keys.contains(known.key()) ? List.of(known) : List.of());
     }
 
     @Override
@@ -37,7 +49,12 @@ public final class LocalCatalog implements ObjectCatalog {
     }
 
     @Override
-    public void supersede(Held held, Consumer<Cluster.Outcome> callback) {
-        cluster.purge(Purge.key(held.key()), callback);
+    public void supersede(
+            Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback) {
+        Purge purge = Purge.key(held.key());
+        uploads.put(
+                purge,
+                index -> new Known(held.key(), held.content(), List.of(1), true, index, version));
+        cluster.purge(purge, callback);
     }
 }

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  * any thread.
  */
 public final class SharedCatalog {
-    private record Entry(ObjectCatalog.Content content, Set<Integer> holders) {}
+    private record Entry(
+            ObjectCatalog.Content content, Set<Integer> holders, long putIndex, long version) {}
 
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
     private final List<Cluster> clusters = new ArrayList<>();
@@ -25,14 +26,14 @@ public final class SharedCatalog {
     public void holds(int member, String key, ObjectCatalog.Content content) {
         entries.merge(
                 key,
-                new Entry(content, new TreeSet<>(Set.of(member))),
+                new Entry(content, new TreeSet<>(Set.of(member)), 0, 0),
                 (old, entry) -> {
                     if (!old.content().equals(content)) {
                         return entry;
                     }
                     Set<Integer> holders = new TreeSet<>(old.holders());
                     holders.add(member);
-                    return new Entry(content, holders);
+                    return new Entry(content, holders, old.putIndex(), old.version());
                 });
     }
 
@@ -50,7 +51,14 @@ public final class SharedCatalog {
                     if (entry != null) {
                         List<Integer> holders = List.copyOf(entry.holders());
                         boolean isHere = holders.contains(member);
-                        found.add(new Known(key, entry.content(), holders, isHere, 0));
+                        found.add(
+                                new Known(
+                                        key,
+                                        entry.content(),
+                                        holders,
+                                        isHere,
+                                        entry.putIndex(),
+                                        entry.version()));
                     }
                 }
                 answer.accept(found);
@@ -78,9 +86,15 @@ public final class SharedCatalog {
             }
 
             @Override
-            public void supersede(Held held, Consumer<Cluster.Outcome> answer) {
-                entries.remove(held.key());
-                holds(member, held.key(), held.content());
+            public void supersede(
+                    Held held,
+                    long version,
+                    List<Integer> others,
+                    Consumer<Cluster.Outcome> answer) {
+                Set<Integer> holders = new TreeSet<>(others);
+                holders.add(member);
+                long index = cluster.appliedIndex() + 1;
+                entries.put(held.key(), new Entry(held.content(), holders, index, version));
                 List<Cluster> all;
                 synchronized (clusters) {
                     all = List.copyOf(clusters);

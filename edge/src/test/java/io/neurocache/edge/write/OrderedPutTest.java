@@ -13,6 +13,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +50,7 @@ class OrderedPutTest {
     }
 
     @Test
-    void theOldObjectIsPurgedBeforeTheNewOneIsVisible() throws Exception {
+    void aRequestDuringAnOverwriteWaitsForTheNewObject() throws Exception {
         rig.send("PUT", PATH, "old");
         rig.cluster().holdPurges();
         Call put = put("new");
@@ -58,16 +59,58 @@ class OrderedPutTest {
         assertEquals("old", rig.get(PATH).body());
 
         Outcome.Done done = rig.cluster().applied(held);
-        assertEquals(404, rig.get(PATH).statusCode(), "neither, until every edge has applied it");
+        rig.cluster().cutOff(new PendingNode(7, 8000, 0));
+        Call get = rig.begin(PATH);
+        rig.pass(Duration.ofSeconds(1));
+        assertFalse(get.isDone(), "another edge may still serve the old one");
         assertFalse(put.isDone());
 
         held.answer().accept(done);
         assertEquals(204, status(put));
-        assertEquals("new", rig.get(PATH).body());
+        assertEquals("new", get.get().body());
     }
 
     @Test
-    void aPendingPutIsPublishedAndNamesTheNodesThatItWaitsFor() throws Exception {
+    void aWaitingRequestGetsItsVersionAlthoughTheNextOneHasReplacedIt() throws Exception {
+        rig.cluster().cutOff(new PendingNode(7, 8000, 0));
+        assertEquals(202, status(put("one")));
+        Call get = rig.begin(PATH);
+        assertEquals(202, status(put("two")));
+
+        rig.cluster().cutOff();
+
+        assertEquals("one", get.get().body());
+        assertEquals("two", rig.get(PATH).body());
+    }
+
+    @Test
+    void aRequestDoesNotWaitForAConfirmationForever() throws Exception {
+        rig.cluster().cutOff(new PendingNode(7, 8000, 0));
+        put("new").get();
+        assertEquals(503, rig.get(PATH).statusCode());
+    }
+
+    @Test
+    void aDeletedObjectIsAbsentOnlyWhenNoEdgeServesIt() throws Exception {
+        put("old").get();
+        rig.cluster().cutOff(new PendingNode(7, 8000, 0));
+        rig.cluster().apply(Purge.key("img/k"));
+        Call get = rig.begin(PATH);
+        rig.pass(Duration.ofSeconds(1));
+        assertFalse(get.isDone());
+
+        rig.cluster().cutOff();
+        assertEquals(404, status(get));
+    }
+
+    @Test
+    void anEdgeWithoutALeaseDoesNotSayThatAnObjectIsAbsent() throws Exception {
+        rig.cluster().loseLease(0);
+        assertEquals(503, rig.get(PATH).statusCode());
+    }
+
+    @Test
+    void aPendingPutNamesTheNodesThatItWaitsFor() throws Exception {
         rig.cluster().holdPurges();
         Call put = put("new");
         FakeCluster.Held held = rig.cluster().nextHeld();

@@ -135,17 +135,18 @@ public final class EdgeMembership {
 
     private void publishPeers() {
         List<PeerSet.Peer> others = new ArrayList<>();
+        List<PeerSet.Peer> drained = new ArrayList<>();
         Set<KeyFingerprint> keys = new HashSet<>();
         for (KnownEdge each : edges) {
             PeerAddress address = each.member() == member ? null : address(each.identity());
             if (address != null) {
                 keys.addAll(address.accepted());
-                if (each.isAvailable()) {
-                    others.add(new PeerSet.Peer(each.member(), address));
-                }
+                (each.isAvailable() ? others : drained)
+                        .add(new PeerSet.Peer(each.member(), address));
             }
         }
-        peers.accept(new PeerSet(member, others, keys).withClusterId(clusterId));
+        peers.accept(
+                new PeerSet(member, others, keys).withClusterId(clusterId).withDrained(drained));
     }
 
     private static @Nullable PeerAddress address(EdgeIdentity edge) {

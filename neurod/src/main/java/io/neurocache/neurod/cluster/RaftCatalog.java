@@ -61,7 +61,8 @@ public final class RaftCatalog implements ObjectCatalog {
         Content content = new Content(object.size(), digest, object.expires());
         List<Integer> holders = Arrays.stream(entry.edges()).boxed().toList();
         boolean isHere = entry.isHeldBy(member);
-        return new Known(text(entry.key()), content, holders, isHere, entry.putIndex());
+        return new Known(
+                text(entry.key()), content, holders, isHere, entry.putIndex(), entry.version());
     }
 
     private static String text(ByteString key) {
@@ -95,13 +96,19 @@ public final class RaftCatalog implements ObjectCatalog {
     }
 
     @Override
-    public void supersede(Held held, Consumer<Outcome> callback) {
+    public void supersede(
+            Held held, long version, List<Integer> others, Consumer<Outcome> callback) {
+        List<Long> members = others.stream().map(Long::valueOf).toList();
         LongFunction<Request> request;
         try {
-            EdgeRequest.Supersede prototype = new EdgeRequest.Supersede(0, member, placed(held));
+            EdgeRequest.Supersede prototype =
+                    new EdgeRequest.Supersede(0, member, placed(held), version, members);
             // Rejects an invalid key before the request is sent.
             Check.argument(!prototype.purge().names().isEmpty(), "a PUT needs a key");
-            request = id -> new EdgeRequest.Supersede(id, member, prototype.placed());
+            request =
+                    id ->
+                            new EdgeRequest.Supersede(
+                                    id, member, prototype.placed(), version, members);
         } catch (IllegalArgumentException e) {
             callback.accept(new Outcome.Unknown(Reason.REJECTED, String.valueOf(e.getMessage())));
             return;

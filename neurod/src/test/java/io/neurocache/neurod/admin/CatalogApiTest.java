@@ -63,7 +63,7 @@ class CatalogApiTest {
             ByteString hash = ByteString.wrap(new byte[CacheObject.HASH_BYTES]);
             CacheObject object = new CacheObject(size, hash, expires);
             entries.put(
-                    key, new CacheEntry(ByteString.utf8(key), object, requests, 0, 0, 0, edges));
+                    key, new CacheEntry(ByteString.utf8(key), object, requests, 0, 0, 0, 0, edges));
         }
     }
 

@@ -39,6 +39,7 @@ class RaftCatalogTest {
                     7,
                     7,
                     6,
+                    81,
                     edges);
         }
 
@@ -73,10 +74,16 @@ class RaftCatalogTest {
     void convertsCatalogEntries() {
         String key = "host/\u00e9";
         assertEquals(
-                List.of(List.of(new ObjectCatalog.Known(key, CONTENT, List.of(1, 3), false, 6))),
+                List.of(
+                        List.of(
+                                new ObjectCatalog.Known(
+                                        key, CONTENT, List.of(1, 3), false, 6, 81))),
                 results(callback -> catalog.locate(List.of(key), callback)));
         assertEquals(
-                List.of(List.of(new ObjectCatalog.Known("1/5", CONTENT, List.of(1, 2), true, 6))),
+                List.of(
+                        List.of(
+                                new ObjectCatalog.Known(
+                                        "1/5", CONTENT, List.of(1, 2), true, 6, 81))),
                 results(callback -> catalog.list("x", 5, callback)));
     }
 

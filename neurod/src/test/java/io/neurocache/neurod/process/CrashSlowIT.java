@@ -1,6 +1,5 @@
 package io.neurocache.neurod.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -245,11 +243,9 @@ class CrashSlowIT {
             HttpResponse<byte[]> response = node.get(key);
             assertEquals(200, response.statusCode(), key);
             Set<String> possible = sent.getOrDefault(key, Set.of());
-            // While an object is replaced, its key is not cached, and the origin responds.
-            boolean isWhole =
-                    possible.contains(Bytes.hash(response.body()))
-                            || Arrays.equals(FROM_ORIGIN.getBytes(UTF_8), response.body());
-            assertTrue(isWhole, () -> key + " is incomplete");
+            assertTrue(
+                    possible.contains(Bytes.hash(response.body())),
+                    () -> key + " has another body");
         }
     }
 }

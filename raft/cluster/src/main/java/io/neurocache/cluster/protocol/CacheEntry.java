@@ -17,6 +17,7 @@ import java.util.function.IntPredicate;
  * @param index the index of the latest log entry that placed it on an edge
  * @param putIndex the index of the latest client PUT, which replaced all copies; 0 if there was
  *     none
+ * @param version that of the upload; 0 if there was none
  * @param edges the ids of the members that hold it, ascending; limited to the maximum cluster size
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by hand below
@@ -27,16 +28,24 @@ public record CacheEntry(
         long lastUse,
         long index,
         long putIndex,
+        long version,
         int[] edges) {
 
     /** Creates an entry for an object that no edge holds yet. */
     public static CacheEntry unknown(ByteString key, CacheObject object) {
-        return new CacheEntry(key, object, 0, 0, 0, 0, new int[0]);
+        return new CacheEntry(key, object, 0, 0, 0, 0, 0, new int[0]);
     }
 
-    /** Creates an entry for an object that a client has just PUT on one member's edge. */
-    public static CacheEntry put(ByteString key, CacheObject object, int member, long at) {
-        return new CacheEntry(key, object, 0, at, at, at, new int[] {member});
+    /** Creates an entry for an upload that has just been committed. */
+    public static CacheEntry put(EdgeRequest.Supersede upload, long at) {
+        PlacedObject placed = upload.placed();
+        CacheEntry entry =
+                new CacheEntry(
+                        placed.key(), placed.object(), 0, at, at, at, upload.version(), new int[0]);
+        for (long member : upload.members()) {
+            entry = entry.placed(placed.object(), (int) member, at);
+        }
+        return entry.placed(placed.object(), upload.member(), at);
     }
 
     /** Returns whether a member's edge holds the object. */
@@ -50,7 +59,7 @@ public record CacheEntry(
      * @param now the object with the same body, and possibly a new expiry
      */
     public CacheEntry placed(CacheObject now, int member, long at) {
-        return new CacheEntry(key, now, accessCount, at, at, putIndex, including(member));
+        return new CacheEntry(key, now, accessCount, at, at, putIndex, version, including(member));
     }
 
     private int[] including(int member) {
@@ -69,7 +78,7 @@ public record CacheEntry(
     public CacheEntry without(int member) {
         Check.argument(isHeldBy(member), "the member does not hold it", member);
         int[] fewer = Arrays.stream(edges).filter(edge -> edge != member).toArray();
-        return new CacheEntry(key, object, accessCount, lastUse, index, putIndex, fewer);
+        return new CacheEntry(key, object, accessCount, lastUse, index, putIndex, version, fewer);
     }
 
     /** Returns a copy with only those members that match; there may be none. */
@@ -77,12 +86,13 @@ public record CacheEntry(
         int[] held = Arrays.stream(edges).filter(members).toArray();
         return held.length == edges.length
                 ? this
-                : new CacheEntry(key, object, accessCount, lastUse, index, putIndex, held);
+                : new CacheEntry(key, object, accessCount, lastUse, index, putIndex, version, held);
     }
 
     /** Returns a copy with a higher access count. */
     public CacheEntry used(long times, long at) {
-        return new CacheEntry(key, object, accessCount + times, at, index, putIndex, edges);
+        return new CacheEntry(
+                key, object, accessCount + times, at, index, putIndex, version, edges);
     }
 
     @Override
@@ -94,6 +104,7 @@ public record CacheEntry(
                 && lastUse == entry.lastUse
                 && index == entry.index
                 && putIndex == entry.putIndex
+                && version == entry.version
                 && Arrays.equals(edges, entry.edges);
     }
 

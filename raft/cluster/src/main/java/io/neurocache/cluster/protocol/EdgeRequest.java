@@ -29,6 +29,7 @@ public sealed interface EdgeRequest extends Request {
                         "members",
                         "applied",
                         "placed",
+                        "version",
                         "removed",
                         "touched",
                         "edge",
@@ -236,19 +237,31 @@ public sealed interface EdgeRequest extends Request {
     }
 
     /**
-     * Replaces all copies of an object by the one on a member's edge: a hard purge of the key and a
-     * placement at the same index; servers only. Idempotent.
+     * Replaces all copies of an object by an upload that members have staged: a hard purge of the
+     * key and a placement at the same index; servers only. Idempotent.
      *
-     * @param member the member whose edge it is
+     * @param member the member that got the upload
+     * @param version tells the upload from others of the key, not negative
+     * @param members the others that have staged it
      */
-    record Supersede(long id, int member, PlacedObject placed)
+    record Supersede(long id, int member, PlacedObject placed, long version, List<Long> members)
             implements EdgeWrite, Request.ServerWrite {
+        /** Copies the list. */
+        public Supersede {
+            members = List.copyOf(members);
+        }
+
         static Supersede read(RequestFields fields) throws WireException {
             List<PlacedObject> placed = PlacedObject.read(fields);
             if (placed.size() != 1) {
                 throw fields.invalid("\"placed\" must contain exactly one object");
             }
-            return new Supersede(fields.id(), fields.member(), placed.getFirst());
+            return new Supersede(
+                    fields.id(),
+                    fields.member(),
+                    placed.getFirst(),
+                    fields.nonNegative("version"),
+                    fields.members());
         }
 
         @Override
@@ -256,6 +269,8 @@ public sealed interface EdgeRequest extends Request {
             RequestText.begin(sink, "supersede", id);
             RequestText.member(sink, member);
             PlacedObject.write(sink, List.of(placed));
+            sink.ascii(",\"version\":").number(version);
+            RequestText.numbers(sink, "members", members);
             sink.write('}');
         }
 

@@ -53,7 +53,9 @@ public final class ReplyReader {
                     "sessions",
                     "clusterId");
     private static final Set<String> ENTRY_FIELDS =
-            Set.of("key", "size", "hash", "expires", "count", "used", "put", "edges", "index");
+            Set.of(
+                    "key", "size", "hash", "expires", "count", "used", "put", "version", "edges",
+                    "index");
     private static final Set<String> PEER_FIELDS = Set.of("id", "match", "rtt_us");
 
     private static final Set<String> PENDING_FIELDS = Set.of("node", "lease_ms", "stale_ms");
@@ -205,6 +207,7 @@ public final class ReplyReader {
                                 number(entry, "used"),
                                 number(entry, "index"),
                                 entry.has("put") ? number(entry, "put") : 0,
+                                entry.has("version") ? number(entry, "version") : 0,
                                 edges.stream().mapToInt(Math::toIntExact).toArray()));
             } catch (IllegalArgumentException | ArithmeticException e) {
                 throw invalid("invalid value in an entry: " + e.getMessage());

@@ -112,6 +112,7 @@ public final class ReplyWriter {
         sink.ascii(",\"used\":").number(entry.lastUse());
         if (entry.putIndex() > 0) {
             sink.ascii(",\"put\":").number(entry.putIndex());
+            sink.ascii(",\"version\":").number(entry.version());
         }
         sink.ascii(",\"edges\":[");
         for (int i = 0; i < entry.edges().length; i++) {

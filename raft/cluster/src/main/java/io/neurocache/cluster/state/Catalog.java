@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * and shares the table with the keys.
  *
  * <p>Entries are hints: edges report in batches and with a delay, and an edge that gets a request
- * checks for itself. So entries may be evicted. When the catalog is full, a clock hand moves over
- * the entries and evicts the least recently used of the next few (sampled LRU). The hand is part of
- * the state, so that every server evicts the same entries.
+ * checks for itself. So entries may be evicted, except those of uploads, which say which version is
+ * current and where it is; the space in the caches limits their number. When the catalog is full, a
+ * clock hand moves over the entries and evicts the least recently used of the next few (sampled
+ * LRU). The hand is part of the state, so that every server evicts the same entries.
  *
  * <p>Confined to the thread that applies entries.
  */
@@ -124,21 +125,19 @@ final class Catalog {
 
     private void place(long index, int member, PlacedObject placed, long applied) {
         CacheEntry known = get(placed.key());
-        // A different body under the key: the former holders have another object.
-        boolean isSame = known != null && known.object().hash().equals(placed.object().hash());
-        if (known != null && !isSame && known.putIndex() > applied) {
+        if (known != null && known.putIndex() > applied) {
             return;
         }
+        // A different body under the key: the former holders have another object.
+        boolean isSame = known != null && known.object().hash().equals(placed.object().hash());
         CacheEntry before =
                 known != null && isSame ? known : CacheEntry.unknown(placed.key(), placed.object());
         put(before.placed(placed.object(), member, index));
     }
 
-    /** Applies a client's PUT on a member's edge, which replaces all other copies. */
+    /** Applies a client's PUT, which replaces all other copies. */
     void supersede(long index, EdgeRequest.Supersede supersede) {
-        PlacedObject placed = supersede.placed();
-        drop(CatalogCells.key(placed.key()));
-        put(CacheEntry.put(placed.key(), placed.object(), supersede.member(), index));
+        put(CacheEntry.put(supersede, index));
     }
 
     private void remove(ByteString key, int member, long applied) {
@@ -180,8 +179,8 @@ final class Catalog {
     private void put(CacheEntry entry) {
         KvEntry cell = CatalogCells.cell(entry);
         boolean isNew = table.get(cell.key()) == null;
-        if (isNew && count >= maxEntries) {
-            evict();
+        if (isNew && count >= maxEntries && !evict() && entry.putIndex() == 0) {
+            return;
         }
         table.put(cell);
         count += isNew ? 1 : 0;
@@ -193,18 +192,20 @@ final class Catalog {
         }
     }
 
-    private void evict() {
+    /** Evicts an entry. Returns false if the sample has only uploads. */
+    private boolean evict() {
         Sample sample = new Sample();
         table.scan(CatalogCells.PREFIX, hand, sample);
         if (sample.seen == 0) {
             table.scan(CatalogCells.PREFIX, ByteString.EMPTY, sample);
         }
         KvEntry victim = sample.oldest;
-        Check.invariant(victim != null, "a full catalog must have entries");
+        Check.invariant(sample.seen > 0, "a full catalog must have entries");
         if (victim != null) {
             drop(victim.key());
         }
         hand = sample.last;
+        return victim != null;
     }
 
     /** Finds the least recently used of the next few entries. */
@@ -216,8 +217,9 @@ final class Catalog {
 
         @Override
         public boolean visit(KvEntry cell) {
-            long use = cell.index() < clearedAt ? -1 : CatalogCells.entry(cell).lastUse();
-            if (use < oldestUse) {
+            CacheEntry entry = entry(cell);
+            long use = cell.index() < clearedAt || entry.edges().length == 0 ? -1 : entry.lastUse();
+            if (use < oldestUse && (use < 0 || entry.putIndex() == 0)) {
                 oldestUse = use;
                 oldest = cell;
             }

@@ -16,7 +16,7 @@ import java.util.Arrays;
  * <pre>
  * key     0x01, then the cache key; if that is too long, its start and its SHA-256
  * value   size (8), hash (32), expires (8), access count (8), last use (8), number of edges (1; the
- *         highest bit is set after a PUT, whose index (8) follows), ids of the edges (4 each), then
+ *         highest bit is set after a PUT, whose index (8) and version (8) follow), ids of the edges (4 each), then
  *         the full cache key if it is too long for the table
  * </pre>
  *
@@ -98,14 +98,14 @@ final class CatalogCells {
                 edges.length <= MAX_EDGES, "too many edges in a catalog entry", edges.length);
         int keyBytes = fits(entry.key()) ? 0 : entry.key().length();
         boolean isPut = entry.putIndex() > 0;
-        int variableBytes = (isPut ? Long.BYTES : 0) + Integer.BYTES * edges.length + keyBytes;
+        int variableBytes = (isPut ? 2 * Long.BYTES : 0) + Integer.BYTES * edges.length + keyBytes;
         ByteBuffer value = ByteBuffer.allocate(FIXED_BYTES + variableBytes);
         value.putLong(entry.object().size()).put(entry.object().hash().buffer());
         value.putLong(entry.object().expires());
         value.putLong(entry.accessCount()).putLong(entry.lastUse());
         value.put((byte) (isPut ? edges.length | IS_PUT : edges.length));
         if (isPut) {
-            value.putLong(entry.putIndex());
+            value.putLong(entry.putIndex()).putLong(entry.version());
         }
         for (int edge : edges) {
             value.putInt(edge);
@@ -127,6 +127,7 @@ final class CatalogCells {
         long lastUse = value.getLong();
         int count = Byte.toUnsignedInt(value.get());
         long putIndex = (count & IS_PUT) != 0 ? value.getLong() : 0;
+        long version = (count & IS_PUT) != 0 ? value.getLong() : 0;
         int[] edges = new int[count & ~IS_PUT];
         for (int i = 0; i < edges.length; i++) {
             edges[i] = value.getInt();
@@ -139,6 +140,7 @@ final class CatalogCells {
                         ? ByteString.wrap(fullKey)
                         : ByteString.wrap(Arrays.copyOfRange(tableKey, 1, tableKey.length));
         CacheObject object = new CacheObject(size, ByteString.wrap(hash), expires);
-        return new CacheEntry(key, object, accessCount, lastUse, cell.index(), putIndex, edges);
+        return new CacheEntry(
+                key, object, accessCount, lastUse, cell.index(), putIndex, version, edges);
     }
 }

@@ -214,10 +214,12 @@ final class SnapshotReader {
         long used = number(parser, "used");
         String next = parser.nextFieldName();
         long put = 0;
+        long version = 0;
         if ("put".equals(next)) {
             expect(parser.nextToken() == JsonToken.VALUE_NUMBER_INT, "an index must be a number");
             put = parser.getLongValue();
             expect(put >= 1 && put <= lastIncludedIndex, "index of a PUT out of range");
+            version = number(parser, "version");
             next = parser.nextFieldName();
         }
         boolean areEdges = "edges".equals(next) && parser.nextToken() == JsonToken.START_ARRAY;
@@ -234,7 +236,8 @@ final class SnapshotReader {
         long index = number(parser, "index");
         expect(index >= 1 && index <= lastIncludedIndex, "index of a catalog entry out of range");
         expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated catalog entry");
-        return new CacheEntry(key, object, count, used, index, put, Arrays.copyOf(edges, length));
+        return new CacheEntry(
+                key, object, count, used, index, put, version, Arrays.copyOf(edges, length));
     }
 
     private void edges(JsonParser parser) throws IOException {

@@ -67,7 +67,7 @@ class ReplyTest {
         wire(
                 "{\"id\":3,\"ok\":true,\"entries\":[{\"key\":\"a\",\"size\":5,\"hash\":\""
                         + hash
-                        + "\",\"expires\":60,\"count\":7,\"used\":9,\"put\":5,\"edges\":[1,3],\"index\":8}],"
+                        + "\",\"expires\":60,\"count\":7,\"used\":9,\"put\":5,\"version\":81,\"edges\":[1,3],\"index\":8}],"
                         + "\"more\":false}",
                 new Reply.Entries(
                         List.of(
@@ -78,6 +78,7 @@ class ReplyTest {
                                         9,
                                         8,
                                         5,
+                                        81,
                                         new int[] {1, 3})),
                         false));
         wire(

@@ -91,7 +91,13 @@ public final class Requests {
                                 Arbitraries.of(true, false))
                         .as(EdgeIdentity::new);
         return Arbitraries.oneOf(
-                Combinators.combine(ids(), members, objects()).as(EdgeRequest.Supersede::new),
+                Combinators.combine(
+                                ids(),
+                                members,
+                                objects(),
+                                Arbitraries.longs().greaterOrEqual(0),
+                                members.map(Long::valueOf).list().ofMaxSize(2))
+                        .as(EdgeRequest.Supersede::new),
                 Combinators.combine(ids(), edges).as(EdgeRequest.Announce::new),
                 Combinators.combine(ids(), members, Arbitraries.of(true, false))
                         .as(EdgeRequest.Drain::new));

@@ -302,7 +302,9 @@ class PurgeIT {
         Reply.Purged done =
                 assertInstanceOf(
                         Reply.Purged.class,
-                        request(leader, id -> new EdgeRequest.Supersede(id, leader, put)));
+                        request(
+                                leader,
+                                id -> new EdgeRequest.Supersede(id, leader, put, 81, List.of())));
         // The reply comes when every edge has applied it, so all servers know it by then.
         for (int id = 1; id <= 3; id++) {
             assertEquals(object, located(id, "a").object());

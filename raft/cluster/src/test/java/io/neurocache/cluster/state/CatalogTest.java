@@ -51,7 +51,7 @@ class CatalogTest {
 
     private void put(long index, int member, int version, String key) {
         PlacedObject placed = new PlacedObject(ByteString.utf8(key), object(version));
-        catalog.supersede(index, new EdgeRequest.Supersede(0, member, placed));
+        catalog.supersede(index, new EdgeRequest.Supersede(0, member, placed, version, List.of()));
     }
 
     /** Applies a member's report of an object that it saw at an applied index. */
@@ -137,11 +137,36 @@ class CatalogTest {
     }
 
     @Test
-    void acceptsTheSameBodySeenBeforeAPut() {
+    void ignoresEvenTheSameBodySeenBeforeAPut() {
         put(3, 1, 1, "a");
         place(4, 2, 1, 1, "a");
-        assertArrayEquals(new int[] {1, 2}, edges("a"));
+        assertArrayEquals(new int[] {1}, edges("a"));
+    }
+
+    @Test
+    void aPutNamesItsVersionAndAllHolders() {
+        PlacedObject placed = new PlacedObject(ByteString.utf8("a"), object(1));
+        catalog.supersede(3, new EdgeRequest.Supersede(0, 3, placed, 81, List.of(2L)));
+        place(4, 1, 1, "a");
+        assertArrayEquals(new int[] {1, 2, 3}, edges("a"));
+        assertEquals(81, entry("a").version());
         assertEquals(3, entry("a").putIndex());
+    }
+
+    @Test
+    void aFullCatalogKeepsEveryUpload() {
+        for (int i = 0; i < 150; i++) {
+            put(1 + 2 * i, 1, 1, "upload" + i);
+            place(2 + 2 * i, 1, 1, "fetched" + i);
+        }
+        for (int i = 0; i < 150; i++) {
+            assertArrayEquals(new int[] {1}, edges("upload" + i));
+        }
+        long count = catalog.count();
+        for (int i = 0; i < 100; i++) {
+            place(400 + i, 1, 1, "more" + i);
+        }
+        assertEquals(count, catalog.count());
     }
 
     @Test

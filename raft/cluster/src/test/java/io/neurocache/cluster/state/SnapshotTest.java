@@ -50,7 +50,7 @@ class SnapshotTest {
                         .formatted(HASH, HASH));
         rig.ask("{\"id\":1,\"op\":\"drain\",\"member\":1,\"draining\":true}");
         rig.ask(
-                "{\"id\":1,\"op\":\"supersede\",\"member\":2,\"placed\":[\"img/c\",7,\"%s\",62]}"
+                "{\"id\":1,\"op\":\"supersede\",\"member\":2,\"placed\":[\"img/c\",7,\"%s\",62],\"version\":81}"
                         .formatted(HASH));
         return rig;
     }
@@ -83,7 +83,7 @@ class SnapshotTest {
             "entries":[
             {"key":"img/a","size":5,"hash":"%s","expires":60,"count":3,"used":10,"edges":[1,2],"index":10},
             {"key":"img/b","size":6,"hash":"%s","expires":61,"count":0,"used":8,"edges":[1],"index":8},
-            {"key":"img/c","size":7,"hash":"%s","expires":62,"count":0,"used":14,"put":14,"edges":[2],"index":14}
+            {"key":"img/c","size":7,"hash":"%s","expires":62,"count":0,"used":14,"put":14,"version":81,"edges":[2],"index":14}
             ],
             "keys":[
             {"key":"alpha","value":"123","index":1},

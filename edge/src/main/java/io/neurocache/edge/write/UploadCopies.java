@@ -1,0 +1,295 @@
+package io.neurocache.edge.write;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UploadStep;
+import io.neurocache.edge.http.UploadStep.Kind;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.ResponseTimes;
+import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.store.CompressedCopies;
+import io.neurocache.edge.store.ObjectWriter;
+import io.neurocache.edge.store.StagedPuts.Staged;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.upstream.PeerSet.Peer;
+import io.neurocache.slab.WriteResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Both sides of the second copy of an upload. Requests between edges have no body, so the second
+ * node fetches it:
+ *
+ * <pre>
+ * first node                               second node
+ *     |-- COPY ------------------------------->|
+ *     |<------------------------ READ_STAGED --|
+ *     |-- the object, with its checksum ------>|  stages it
+ *     |<-------- a dot for every 64 KiB, then the result in a trailer
+ *     |   the log entry names both nodes       |
+ *     |-- PUBLISH or DROP -------------------->|
+ * </pre>
+ *
+ * <p>Safe from any event loop; each upload is handled on its own.
+ */
+final class UploadCopies {
+    /** For how long peers that fail are tried again. They may be connecting or starting. */
+    private static final Duration RETRY_FOR = Duration.ofSeconds(10);
+
+    private static final long RETRY_MILLIS = 200;
+    private static final int PROGRESS_BYTES = 64 << 10;
+    private static final String RESULT = "NeuroCache-Copy";
+    private static final String STAGED = "staged";
+    private static final String FULL = "full";
+    private static final String FAILED = "failed";
+
+    /** The result of the search for a second node. */
+    sealed interface Result {
+        /** This peer has staged it. */
+        record Copied(Peer peer) implements Result {}
+
+        /** No other node is in service. */
+        record Alone() implements Result {}
+
+        /** No peer has space. */
+        record Full() implements Result {}
+
+        /** No peer could be reached, or those that could have no space. */
+        record Unreachable() implements Result {}
+    }
+
+    private final ObjectApi.Shared shared;
+    private final EventLoop loop;
+    private final String key;
+    private final long version;
+
+    /** Creates the steps for one upload. */
+    UploadCopies(ObjectApi.Shared shared, EventLoop loop, String key, long version) {
+        this.shared = shared;
+        this.loop = loop;
+        this.key = key;
+        this.version = version;
+    }
+
+    /** Asks one peer after the other to copy the upload, which is staged here. */
+    void copy(Consumer<Result> done) {
+        copy(shared.clock().nanoTime() + RETRY_FOR.toNanos(), done);
+    }
+
+    private void copy(long deadlineNanos, Consumer<Result> done) {
+        List<Peer> peers = shared.upstreams().rankedPeers(key);
+        if (peers.isEmpty()) {
+            done.accept(new Result.Alone());
+            return;
+        }
+        copy(
+                peers,
+                true,
+                result -> {
+                    if (result instanceof Result.Unreachable
+                            && deadlineNanos - shared.clock().nanoTime() > 0
+                            && shared.cluster().isLeased(shared.cluster().appliedIndex())) {
+                        var _ =
+                                loop.schedule(
+                                        () -> copy(deadlineNanos, done),
+                                        RETRY_MILLIS,
+                                        TimeUnit.MILLISECONDS);
+                    } else {
+                        done.accept(result);
+                    }
+                });
+    }
+
+    private void copy(List<Peer> peers, boolean wereFull, Consumer<Result> done) {
+        if (peers.isEmpty()) {
+            done.accept(wereFull ? new Result.Full() : new Result.Unreachable());
+            return;
+        }
+        ask(
+                peers.getFirst(),
+                Kind.COPY,
+                0,
+                new Reply(result -> {
+                    if (result.equals(STAGED)) {
+                        done.accept(new Result.Copied(peers.getFirst()));
+                    } else {
+                        copy(peers.subList(1, peers.size()), wereFull && result.equals(FULL), done);
+                    }
+                }));
+    }
+
+    /** Tells the second node the outcome. If that is lost, it finds out by itself. */
+    void tell(Peer peer, Kind kind, long index) {
+        ask(peer, kind, index, new Reply(_ -> {}));
+    }
+
+    private OriginCall ask(Peer peer, Kind kind, long index, OriginListener listener) {
+        return shared.upstreams()
+                .ask(loop, peer, key, new UploadStep(kind, version, index), listener);
+    }
+
+    /** Handles the step that the first node sends. */
+    void handle(Exchange exchange, UploadStep step) {
+        if (step.kind() == Kind.COPY) {
+            new Download(exchange).start();
+            return;
+        }
+        Staged staged = shared.stagedPuts().find(key, version);
+        if (staged != null && step.kind() == Kind.PUBLISH) {
+            shared.resolver().publish(staged, step.index());
+        } else if (staged != null) {
+            shared.stagedPuts().drop(staged);
+        }
+        shared.responses().empty(exchange, 204, Fields.EMPTY);
+    }
+
+    /** Passes on the result at the end of a response. */
+    private record Reply(Consumer<String> done) implements OriginListener {
+        @Override
+        public void head(ResponseHead head, long bodyLength) {}
+
+        @Override
+        public void data(ByteBuf data) {
+            data.release();
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            done.accept(Objects.requireNonNullElse(trailers.first(RESULT), FAILED));
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            done.accept(FAILED);
+        }
+
+        @Override
+        public void interim(ResponseHead head) {}
+
+        @Override
+        public void writable() {}
+    }
+
+    /** Fetches and stages the upload on the second node. */
+    private final class Download implements OriginListener, Exchange.Listener {
+        private final Exchange exchange;
+        private @Nullable OriginCall call;
+        private @Nullable ObjectWriter writer;
+        private byte[] meta = {};
+        private OptionalInt checksum = OptionalInt.empty();
+
+        Download(Exchange exchange) {
+            this.exchange = exchange;
+        }
+
+        void start() {
+            exchange.respond(new ResponseHead(202, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
+            PeerRequestInfo requester = PeerRequestInfo.of(exchange.request().fields());
+            Peer peer = requester == null ? null : shared.upstreams().peer(requester.member());
+            if (peer == null) {
+                finish(FAILED);
+            } else {
+                call = ask(peer, Kind.READ_STAGED, 0, this);
+                exchange.setListener(this);
+            }
+        }
+
+        @Override
+        public void head(ResponseHead head, long bodyLength) {
+            PeerResponseInfo info = PeerResponseInfo.of(head.fields());
+            if (info == null || head.status() != 200) {
+                finish(FAILED);
+            } else if (bodyLength > shared.maxBodyBytes()) {
+                finish(FULL);
+            } else {
+                long now = shared.clock().millis();
+                Storability.Store store = Storability.ofUpload(head, new ResponseTimes(now, now));
+                Fields fields =
+                        store.head().fields().toBuilder()
+                                .remove("Content-Length")
+                                .remove(PeerRequestInfo.NAME)
+                                .remove(TagHashes.FIELD)
+                                .build();
+                meta =
+                        StoredHead.encode(
+                                StoredHead.Provenance.UPLOAD,
+                                0,
+                                200,
+                                store.freshness(),
+                                shared.cluster().appliedIndex(),
+                                fields,
+                                CompressedCopies.NONE,
+                                TagHashes.ofPeer(head.fields()));
+                checksum = info.checksum();
+                writer = shared.store().headlessWriter(CacheKey.bytes(key), bodyLength);
+            }
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            ObjectWriter open = Objects.requireNonNull(writer);
+            long before = open.written();
+            WriteResult result = open.write(data);
+            data.release();
+            if (result != WriteResult.OK) {
+                finish(FULL);
+            } else if (open.written() / PROGRESS_BYTES > before / PROGRESS_BYTES
+                    && exchange.isWritable()) {
+                // The requester gives up on a response that stalls.
+                exchange.writeBody(Unpooled.wrappedBuffer(new byte[] {'.'}));
+            }
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            ObjectWriter open = Objects.requireNonNull(writer);
+            if (checksum.equals(OptionalInt.of(open.checksum()))) {
+                finish(shared.stagedPuts().stage(key, version, open, meta) == null ? FULL : STAGED);
+            } else {
+                shared.counters().peerMismatches.increment();
+                finish(FAILED);
+            }
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            finish(FAILED);
+        }
+
+        private void finish(String result) {
+            closed(true);
+            exchange.finish(Fields.of(RESULT, result));
+        }
+
+        @Override
+        public void closed(boolean complete) {
+            if (call != null) {
+                call.cancel();
+            }
+            if (writer != null) {
+                writer.abort();
+            }
+        }
+
+        @Override
+        public void interim(ResponseHead head) {}
+
+        @Override
+        public void writable() {}
+    }
+}
