@@ -298,15 +298,15 @@ public final class Cache {
             MissReason reason,
             String detail) {
         switch (decision) {
-            case SERVE -> hit(exchange, cacheRequest, attempts, found, detail);
+            case SERVE -> hit(exchange, cacheRequest, attempts, found, ttl(found), detail);
             case SERVE_STALE -> {
                 counters.servedStale.increment();
-                hit(exchange, cacheRequest, attempts, found, detail);
+                hit(exchange, cacheRequest, attempts, found, staleTtl(found), detail);
             }
             case SERVE_AND_REVALIDATE -> {
                 missHandler.refresh(exchange, cacheRequest, found.stale(Fallback.ALLOWED));
                 counters.servedStale.increment();
-                hit(exchange, cacheRequest, attempts, found, detail);
+                hit(exchange, cacheRequest, attempts, found, staleTtl(found), detail);
             }
 
             case VALIDATE -> {
@@ -354,11 +354,21 @@ public final class Cache {
         }
     }
 
+    private long ttl(LookupResult found) {
+        return found.head().freshness().ttlSeconds(clock.millis());
+    }
+
+    /** Negative also after a soft purge, which is not in the stored head before the next sweep. */
+    private long staleTtl(LookupResult found) {
+        return Math.min(ttl(found), -1);
+    }
+
     private void hit(
             Exchange exchange,
             CacheRequest cacheRequest,
             int attempts,
             LookupResult found,
+            long ttl,
             String detail) {
         PeerRequestInfo peer = cacheRequest.peer();
         if (attempts == 0 && peer == null) {
@@ -370,7 +380,7 @@ public final class Cache {
         store.served(found.handle());
         scrubber.served(found.handle());
         compressor.submit(found.handle(), found.head());
-        long ttl = found.head().freshness().ttlSeconds(clock.millis());
+
         long length = found.head().bodyLength(store.slab().bodyLength(found.handle()));
         SelectedResponse selectedResponse =
                 SelectedResponse.published(

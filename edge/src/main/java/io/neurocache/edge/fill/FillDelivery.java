@@ -5,6 +5,7 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.insight.CacheObserver.ResponseKind;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.store.PurgeGuard;
+import java.util.function.Consumer;
 
 /**
  * Gives the result of a fill to the requests that wait for it. The initiator gets it in any case.
@@ -105,18 +106,14 @@ final class FillDelivery {
         receiver.serve(validated.open(receiver.head().fields(), source, startNanos));
     }
 
-    /** Lets each request serve its own stale response instead of an error of the origin. */
+    /**
+     * Lets each request serve its own stale response instead of an error of the origin. After a
+     * hard purge they all try again.
+     */
     void serveStale(int originStatus) {
-        boolean isCurrent = purgeGuard.isCurrent();
-        waiting.takeAll(
-                initiator -> initiator.serveStale(originStatus),
-                joined -> {
-                    if (isCurrent) {
-                        joined.serveStale(originStatus);
-                    } else {
-                        joined.retry();
-                    }
-                });
+        Consumer<WaitingRequest> result =
+                isPurged() ? WaitingRequest::retry : request -> request.serveStale(originStatus);
+        waiting.takeAll(result, result);
     }
 
     /** Reports a failure to all. It may concern only the share of the initiator, or its request. */

@@ -1,6 +1,5 @@
 package io.neurocache.edge.fill;
 
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -68,9 +67,8 @@ final class Validation implements AutoCloseable {
 
     /** Returns whether to serve it instead of a response with this status (RFC 5861 §4). */
     boolean canReplace(int status) {
-        // A hard purge during the fetch forbids that, a soft one does not.
+
         return StaleIfError.isFailure(status)
-                && purgeGuard.verdict() != Verdict.PURGED
                 && stale.decide(
                                 StaleIfError.Kind.ERROR_RESPONSE,
                                 request.head(),

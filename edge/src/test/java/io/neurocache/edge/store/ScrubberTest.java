@@ -18,6 +18,7 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.WriteResult;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -55,7 +56,8 @@ class ScrubberTest {
                         folder.resolve("slab"),
                         64 << 20,
                         SlabConfig.DEFAULT_VERIFY_INTERVAL,
-                        environment.clock());
+                        environment.clock(),
+                        MemorySegment::force);
         store = ResponseStore.open(config, LruPolicy::new, EvictionListener.NONE, counters);
         slab = store.slab();
         scrubber = new Scrubber(store, environment.worker("scrub"));

@@ -113,7 +113,7 @@ class PurgeHandlerTest {
 
             HttpResponse<String> stale = rig.get(PATH);
             assertEquals("v001", stale.body());
-            assertTrue(EdgeRig.status(stale).contains("hit"), EdgeRig.status(stale));
+            assertTrue(EdgeRig.status(stale).contains("hit; ttl=-1"), EdgeRig.status(stale));
             assertEquals(2, rig.edge().counters().stored.sum());
             assertEquals("v002", rig.get(PATH).body());
         }
