@@ -36,11 +36,9 @@
               <includes>
                 <include>io/neurocache/cluster/client/FakeServer*</include>
                 <include>io/neurocache/cluster/protocol/RandomRequests*</include>
-                <include>io/neurocache/cluster/server/CacheRig*</include>
                 <include>io/neurocache/cluster/server/SimulatedServer*</include>
                 <include>io/neurocache/cluster/sim/**</include>
                 <include>io/neurocache/cluster/state/HeapTable*</include>
-                <include>io/neurocache/cluster/state/SmallMachines*</include>
               </includes>
             </configuration>
           </execution>

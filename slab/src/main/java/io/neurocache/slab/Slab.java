@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -50,6 +51,7 @@ public final class Slab implements AutoCloseable {
     private final Replacement replacement;
     private final RecoveryReport recovery;
     private final InstantSource clock;
+    private final Consumer<MemorySegment> sync;
     private final long verifyIntervalSeconds;
     private final long epoch;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -58,6 +60,7 @@ public final class Slab implements AutoCloseable {
         this.open = open;
         this.store = open.store();
         this.clock = config.clock();
+        this.sync = config.sync();
         this.verifyIntervalSeconds = config.verifyInterval().toSeconds();
         this.space = new EvictingAllocator(this, store, reclaimer);
         this.replacement = new Replacement(store, space);
@@ -486,12 +489,12 @@ public final class Slab implements AutoCloseable {
 
     /** Writes the marks to disk. Blocks. */
     public void forceMarks() {
-        Superblock.force(store.mappedMemory);
+        sync.accept(store.mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES));
     }
 
     /** Writes all changed pages to disk, so that they survive a power loss. Blocks. */
     public void force() {
-        store.mappedMemory.segment().force();
+        sync.accept(store.mappedMemory.segment());
     }
 
     /**

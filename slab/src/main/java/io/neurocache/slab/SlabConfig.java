@@ -1,9 +1,11 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 
 /**
  * The location and size of a slab.
@@ -16,8 +18,14 @@ import java.time.InstantSource;
  * @param verifyInterval how long a verified checksum is trusted, at least one second. A short
  *     interval costs CPU time on hits of large bodies, a long one finds a corrupt disk block late
  * @param clock the wall clock for the times of writing and of the last access
+ * @param sync writes the file, or its start, to disk. A simulation of power failures replaces it
  */
-public record SlabConfig(Path file, long sizeBytes, Duration verifyInterval, InstantSource clock) {
+public record SlabConfig(
+        Path file,
+        long sizeBytes,
+        Duration verifyInterval,
+        InstantSource clock,
+        Consumer<MemorySegment> sync) {
     /** The minimum size: 8 MiB. */
     public static final long MIN_SIZE_BYTES = 8L << 20;
 
@@ -41,6 +49,11 @@ public record SlabConfig(Path file, long sizeBytes, Duration verifyInterval, Ins
 
     /** Returns a configuration with the default verify interval and the system clock. */
     public static SlabConfig of(Path file, long sizeBytes) {
-        return new SlabConfig(file, sizeBytes, DEFAULT_VERIFY_INTERVAL, InstantSource.system());
+        return new SlabConfig(
+                file,
+                sizeBytes,
+                DEFAULT_VERIFY_INTERVAL,
+                InstantSource.system(),
+                MemorySegment::force);
     }
 }

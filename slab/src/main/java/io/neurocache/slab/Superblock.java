@@ -129,12 +129,8 @@ final class Superblock {
         }
         mappedMemory.putLongRelease(0, MAGIC);
         // After a power loss, a file with objects must not look like one of another program.
-        force(mappedMemory);
-        return new Reading.Valid(bytes.getLong(24), bytes.getLong(32));
-    }
-
-    static void force(MappedMemory mappedMemory) {
         mappedMemory.segment().asSlice(0, Geometry.SUPERBLOCK_BYTES).force();
+        return new Reading.Valid(bytes.getLong(24), bytes.getLong(32));
     }
 
     static long mark(MappedMemory mappedMemory, int number) {

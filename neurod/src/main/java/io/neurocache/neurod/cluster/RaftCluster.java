@@ -34,7 +34,7 @@ public final class RaftCluster implements Cluster {
     private static final Logger LOG = LoggerFactory.getLogger(RaftCluster.class);
 
     /** Entries for tags, prefixes and soft-purged keys. They take about 12 MB. */
-    private static final int MAX_TRACKED_NAMES = 131_072;
+    public static final int MAX_TRACKED_NAMES = 131_072;
 
     /** Maximum number of asynchronous purges in flight; further ones are dropped. */
     private static final int MAX_ASYNC_PURGES = 256;
@@ -42,7 +42,7 @@ public final class RaftCluster implements Cluster {
     private final ClusterAccess access;
     private final LongSupplier nanoClock;
 
-    private final ActivePurges activePurges = new ActivePurges(MAX_TRACKED_NAMES);
+    private final ActivePurges activePurges;
     private final AtomicInteger asyncPurges = new AtomicInteger();
     private final CountDownLatch firstLease = new CountDownLatch(1);
 
@@ -57,6 +57,12 @@ public final class RaftCluster implements Cluster {
 
     /** Creates a cluster without a lease. */
     public RaftCluster(ClusterAccess access, LongSupplier nanoClock) {
+        this(access, nanoClock, MAX_TRACKED_NAMES);
+    }
+
+    /** Creates one with another size of the table of purges. */
+    public RaftCluster(ClusterAccess access, LongSupplier nanoClock, int maxTrackedNames) {
+        this.activePurges = new ActivePurges(maxTrackedNames);
         this.access = access;
         this.nanoClock = nanoClock;
         this.lease = Lease.none(nanoClock.getAsLong());

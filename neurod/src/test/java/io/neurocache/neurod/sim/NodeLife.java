@@ -4,185 +4,353 @@ import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.cluster.sim.Edges;
+import io.neurocache.cluster.sim.LeaseTroubles;
+import io.neurocache.cluster.sim.Network;
 import io.neurocache.cluster.sim.ServerLife;
 import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
-import io.neurocache.raft.sim.check.LinearizabilityChecker;
-import java.util.HashSet;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.insight.CacheInspector;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.OriginsFile;
+import io.neurocache.raft.sim.SimRandom;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated run of whole nodes: the real servers and the failures of a {@link ServerLife}, with
- * an {@link EdgeProcess} on each, and the {@link Traffic} of readers and publishers. Confined to
- * one thread.
+ * One simulated run of whole nodes: the real servers and the failures of a {@link ServerLife}, a
+ * {@link SimEdge} on each, {@link LeaseTroubles} and {@link Traffic}. Single-threaded.
  */
-final class NodeLife implements Hosts, Edges {
+final class NodeLife implements Edges {
+    private static final int STREAM = 1_002;
+    private static final int TROUBLE_STREAM = 1_006;
+
     /** The timeout of a request to the leader. */
     private static final int REQUEST_SECONDS = 5;
 
-    private static final int READ_RETRY_MICROS = 20_000;
-    private static final int PURGE_RETRY_MICROS = 2_000_000;
+    private static final Map<Integer, Routes> ROUTES = new ConcurrentHashMap<>();
+
+    /** In memory if possible: syncs of slabs to a real disk would take most of the time. */
+    private static final Path SCRATCH =
+            Path.of(
+                    Files.isWritable(Path.of("/dev/shm"))
+                            ? "/dev/shm"
+                            : System.getProperty("java.io.tmpdir"));
 
     private final ServerLife life;
-    private final World world;
-    private final EdgeCluster edges;
+    private final Path directory;
+    private final NodePlan plan;
+    private final SimRandom random;
+    private final Origin origin;
     private final Traffic traffic;
+    private final Map<String, Long> counts;
+    private final Map<Integer, SlabDisk> disks = new HashMap<>();
+    private final Map<Integer, SimEdge> edges = new HashMap<>();
+    private @Nullable LeaseTroubles troubles;
+    private boolean isCalm;
+    private boolean isStalled;
 
-    private NodeLife(ServerLife life, long seed) {
+    /** Work with files, which do not fail. */
+    interface FileWork {
+        void run() throws IOException;
+    }
+
+    private NodeLife(ServerLife life, long seed, Path directory, Map<String, Long> counts) {
+        this.directory = directory;
         this.life = life;
-        world = life.world();
-        edges = new EdgeCluster(EdgePlan.of(seed).withLease(ClusterServerConfig.LEASE), this);
-        traffic = new Traffic(edges);
+        this.counts = counts;
+        plan = NodePlan.of(seed);
+        random = SimRandom.of(seed, STREAM);
+        origin = new Origin(plan.pages());
+        traffic = new Traffic(this);
+        world().trace(plan.toString());
     }
 
-    /** Runs the simulation of a seed; throws if an invariant is violated. */
-    static ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
-        return ServerLife.live(seed, life -> new NodeLife(life, seed), tracer);
+    /**
+     * Runs the simulation of a seed; throws if a rule is broken.
+     *
+     * @param counts to which it adds how often things happened
+     */
+    static ServerLife.Outcome live(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        try {
+            Path directory = Files.createTempDirectory(SCRATCH, "slabs");
+            try {
+                return ServerLife.live(
+                        seed, life -> new NodeLife(life, seed, directory, counts), tracer);
+            } finally {
+                ServerLife.delete(directory);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    // What the servers' simulation calls.
+    static void unchecked(FileWork work) {
+        try {
+            work.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    // ---- What the simulation of servers calls.
+
+    @Override
+    public Tuning tuning() {
+        return plan.tuning();
+    }
 
     @Override
     public CacheListener started(int id, SimulatedServer server) {
-        EdgeProcess process =
-                edges.newProcess(
-                        id,
-                        (request, reply) ->
-                                life.host(id).run(() -> server.sendToLeader(request, reply)));
-        after(id, 0, process::start);
-        return process.listener();
+        SlabDisk disk =
+                disks.computeIfAbsent(
+                        id, _ -> new SlabDisk(directory.resolve("slab" + id), random));
+        unchecked(() -> edges.put(id, new SimEdge(this, id, server.access(), disk)));
+        return Objects.requireNonNull(edge(id)).listener();
     }
 
     @Override
     public void ended(int id, boolean isClean) {
-        edges.end(id, isClean);
+        SimEdge edge = edges.remove(id);
+        if (edge != null) {
+            EdgeCounters counters = edge.core().counters();
+            counts.merge("hits", counters.hits.sum(), Long::sum);
+            counts.merge("misses", counters.misses.sum(), Long::sum);
+            counts.merge("collapsed", counters.collapsed.sum(), Long::sum);
+            counts.merge("validated", counters.revalidated.sum(), Long::sum);
+            counts.merge("from peers", counters.peerFills.sum(), Long::sum);
+            unchecked(() -> edge.end(isClean));
+        }
     }
 
     @Override
     public void lostPower(int id) {
-        edges.losePower(id);
+        SlabDisk disk = disks.get(id);
+        if (disk != null) {
+            unchecked(disk::losePower);
+        }
     }
 
     @Override
     public boolean isLeasedBefore(int id, long index) {
-        EdgeProcess process = edges.process(id);
-        return process != null && process.isLeased() && process.appliedIndex() < index;
+        SimEdge edge = edge(id);
+        return edge != null && edge.isLeased() && edge.appliedIndex() < index;
+    }
+
+    @Override
+    public boolean mayServeBefore(int id, long index) {
+        SimEdge edge = edge(id);
+        return edge != null && edge.appliedIndex() < index && edge.mayServe();
+    }
+
+    /** Checks that no edge may still serve what a confirmed purge covers. */
+    void confirmed(long index) {
+        for (int id = 1; id <= maxId(); id++) {
+            if (mayServeBefore(id, index)) {
+                world().violated(
+                                "PurgesReachEveryEdge",
+                                "n" + id + " has not applied purge " + index);
+            }
+        }
     }
 
     @Override
     public void startClients() {
         traffic.start();
+        troubles =
+                new LeaseTroubles(
+                        life,
+                        SimRandom.of(plan.seed(), TROUBLE_STREAM),
+                        plan.focus().faults,
+                        plan.faultMillis());
     }
 
     @Override
     public void stopClients() {
-        traffic.stop();
-        edges.calm();
+        isCalm = true;
+        origin.setDown(false);
+        Objects.requireNonNull(troubles).stop();
     }
 
     @Override
     public void check(List<Integer> members) {
-        Set<Integer> purged = new HashSet<>();
+        // A removed node may serve until its lease and the time after it are over.
+        int seconds = 2 * REQUEST_SECONDS + (int) ClusterServerConfig.LEASE.toSeconds();
+        Key page = new Key(0, false);
         for (int id : members) {
-            repeat(
-                    () -> traffic.purgeAt(id, () -> purged.add(id)),
-                    PURGE_RETRY_MICROS,
-                    () -> purged.contains(id));
+            for (int each = 0; each < plan.pages(); each++) {
+                traffic.read(id, new Key(each, false), _ -> {});
+            }
+        }
+        for (int id : members) {
+            Purge purge = Purge.key("https://" + Key.HOST + page.path());
+            insist(
+                    "n" + id + " confirms no purge",
+                    seconds,
+                    done ->
+                            traffic.purge(
+                                    id,
+                                    purge,
+                                    status ->
+                                            done.accept(
+                                                    status == 200
+                                                            || (status == 202
+                                                                    && plan
+                                                                            .servesCutOffForever()))));
+            insist(
+                    "n" + id + " confirms no PUT",
+                    seconds,
+                    done ->
+                            traffic.put(
+                                    id,
+                                    new Key(0, true),
+                                    status -> done.accept(status == 201 || status == 204)));
+        }
+        for (int id : members) {
+            insist(
+                    "n" + id + " serves no hit",
+                    REQUEST_SECONDS,
+                    done ->
+                            traffic.read(
+                                    id,
+                                    page,
+                                    head ->
+                                            done.accept(
+                                                    String.valueOf(
+                                                                    head.fields()
+                                                                            .first("Cache-Status"))
+                                                            .contains("hit"))));
+            insist(
+                    "n" + id + " does not find the upload",
+                    REQUEST_SECONDS,
+                    done ->
+                            traffic.read(
+                                    id,
+                                    new Key(0, true),
+                                    head -> done.accept(head.status() == 200)));
         }
         life.await(
-                "purges are not acknowledged",
-                4 * REQUEST_SECONDS,
-                () -> purged.containsAll(members));
-        for (int id : members) {
-            long before = edges.counts.hits;
-            BooleanSupplier isHit = () -> edges.counts.hits > before;
-            repeat(() -> edges.read(id, edges.keys.getFirst(), false, 1), READ_RETRY_MICROS, isHit);
-            life.await("n" + id + " serves nothing from its slab", REQUEST_SECONDS, isHit);
-        }
-        edges.checkPuts(new LinearizabilityChecker());
+                "requests hold on to something",
+                REQUEST_SECONDS,
+                () ->
+                        edges.values().stream()
+                                .allMatch(edge ->
+                                        edge.core()
+                                                .inspector()
+                                                .inUse()
+                                                .equals(CacheInspector.InUse.NOTHING)));
+        traffic.checkUploads();
     }
 
-    private void repeat(Runnable request, long everyMicros, BooleanSupplier isDone) {
+    /** Repeats a request until it reports success. */
+    private void insist(String otherwise, int seconds, Consumer<Consumer<Boolean>> request) {
+        boolean[] isDone = {false};
+        repeat(
+                () -> request.accept(isSuccess -> isDone[0] |= isSuccess),
+                10 * World.MILLI,
+                () -> isDone[0]);
+        life.await(otherwise, seconds, () -> isDone[0]);
+    }
+
+    private void repeat(Runnable request, long pauseNanos, BooleanSupplier isDone) {
         if (!isDone.getAsBoolean()) {
             request.run();
-            outside(everyMicros, () -> repeat(request, everyMicros, isDone));
+            world().after(
+                            pauseNanos,
+                            () -> repeat(request, Math.min(World.SECOND, 3 * pauseNanos), isDone));
         }
     }
 
-    // What the edges call.
+    // ---- What edges and clients call.
 
-    @Override
-    public int maxId() {
+    /** Returns whether a thread may stall now. Stalls do not overlap. */
+    boolean mayStall() {
+        return !isCalm && !isStalled;
+    }
+
+    /** Lets everything else go on while a thread is stalled: a loop within that of the run. */
+    void stall(BooleanSupplier isOver) {
+        isStalled = true;
+        count("stalls");
+        while (!isOver.getAsBoolean()) {
+            world().step();
+        }
+        isStalled = false;
+    }
+
+    Routes routes() {
+        return ROUTES.computeIfAbsent(plan.staleMillis(), this::readRoutes);
+    }
+
+    private Routes readRoutes(int staleMillis) {
+        String text =
+"""
+origins:
+  - { pattern: "a/**", origin: "http://localhost:1", stale-when-partitioned: %dms }
+  - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s }
+""";
+        try {
+            return OriginsFile.read(
+                            Files.writeString(
+                                    directory.resolve("origins.yaml"), text.formatted(staleMillis)))
+                    .routes();
+        } catch (IOException | ConfigException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    void count(String what) {
+        counts.merge(what, 1L, Long::sum);
+    }
+
+    /** Returns the running process of a host. */
+    @Nullable SimEdge edge(int id) {
+        return edges.get(id);
+    }
+
+    /** Returns whether the faults and the clients have stopped. */
+    boolean isCalm() {
+        return isCalm;
+    }
+
+    NodePlan plan() {
+        return plan;
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    SimRandom random() {
+        return random;
+    }
+
+    World world() {
+        return life.world();
+    }
+
+    Network network() {
+        return life.network();
+    }
+
+    SimHost host(int id) {
+        return life.host(id);
+    }
+
+    int maxId() {
         return life.maxId();
-    }
-
-    @Override
-    public long nowMicros() {
-        return world.nowNanos() / World.MICRO;
-    }
-
-    @Override
-    public long nanoTime(int id) {
-        return life.host(id).nanoTime();
-    }
-
-    @Override
-    public void outside(long delayMicros, Runnable action) {
-        world.after(delayMicros * World.MICRO, action);
-    }
-
-    @Override
-    public void after(int id, long delayMicros, Runnable action) {
-        EdgeProcess process = edges.process(id);
-        reach(
-                id,
-                delayMicros,
-                () -> {
-                    if (process != null && edges.process(id) == process) {
-                        action.run();
-                    }
-                });
-    }
-
-    @Override
-    public void reach(int id, long delayMicros, Runnable action) {
-        outside(delayMicros, () -> whenAwake(life.host(id), action));
-    }
-
-    @Override
-    public void send(int from, int to, Runnable arrival) {
-        life.network().send(from, to, () -> whenAwake(life.host(to), arrival));
-    }
-
-    private void whenAwake(SimHost host, Runnable action) {
-        if (host.isPaused()) {
-            world.at(host.awakeNanos(0), () -> whenAwake(host, action));
-        } else {
-            action.run();
-        }
-    }
-
-    @Override
-    public void pause(int id, long micros) {
-        life.host(id).pause(micros * World.MICRO);
-    }
-
-    @Override
-    public void note(long seen) {
-        world.note(seen);
-    }
-
-    @Override
-    public boolean isTraced() {
-        return world.isTraced();
-    }
-
-    @Override
-    public void trace(String line) {
-        world.trace(line);
     }
 }

@@ -1,83 +1,89 @@
 package io.neurocache.neurod.sim;
 
-import io.neurocache.edge.coherence.NameHashes;
-import io.neurocache.edge.coherence.Purge;
-import io.neurocache.raft.sim.SimRandom;
-import java.util.List;
-import java.util.stream.IntStream;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 
 /**
- * An origin with a version number for each key, which only increases and determines the tags.
- * Confined to one thread.
+ * An origin whose validators never change: it answers 304 to every conditional request, like one
+ * that compares the time of a file while a template has changed. Single-threaded.
+ *
+ * <p>A body has the version of its page. A head, also that of a 304, has the version of its time,
+ * the tag of the page, and a tag that changes with the version.
  */
 final class Origin {
-    private static final int TAGS = 4;
+    /** The field with the version of a head. */
+    static final String VERSION = "X-Version";
 
-    private final List<Key> keys;
-    private final long seed;
+    /** The field with the log index that the edge had applied when it sent its request. */
+    static final String ASKED_INDEX = "X-Asked-Index";
+
+    private static final int PASSING_TAGS = 2;
+
     private final int[] versions;
-    private final long[] tagNumbers =
-            IntStream.range(0, TAGS).mapToLong(tag -> NameHashes.tag(tag(tag))).toArray();
+    private boolean isDown;
 
-    Origin(List<Key> keys, long seed) {
-        this.keys = keys;
-        this.seed = seed;
-        versions = new int[keys.size()];
+    record Response(ResponseHead head, String body) {}
+
+    Origin(int pages) {
+        versions = new int[pages];
     }
 
-    static String tag(int tag) {
-        return "tag" + tag;
+    /** Returns the tag of heads of this version, in addition to {@link Key#tag}. */
+    static String passingTag(int version) {
+        return "passing" + version % PASSING_TAGS;
     }
 
-    int version(int key) {
-        return versions[key];
+    /** Returns the whole body of a version. Some are long enough to be compressed. */
+    static String body(Key key, int version) {
+        return version + " " + (key.path() + " ").repeat(key.number() == 7 ? 400 : 2);
     }
 
-    /** Returns the current versions of all keys. */
-    int[] versions() {
-        return versions.clone();
+    /** Changes a page, and returns its new version. */
+    int publish(int page) {
+        return ++versions[page];
     }
 
-    /** Publishes a new version. */
-    void publish(int key) {
-        versions[key]++;
+    boolean isDown() {
+        return isDown;
     }
 
-    /** Returns one of the tags of a version. */
-    String anyTag(int key, int version, SimRandom random) {
-        int first = random.nextInt(TAGS);
-        for (int i = 0; i < TAGS; i++) {
-            if (hasTag(key, version, (first + i) % TAGS)) {
-                return tag((first + i) % TAGS);
-            }
+    void setDown(boolean down) {
+        isDown = down;
+    }
+
+    Response respond(RequestHead request, long askedIndex) {
+        if (isDown) {
+            return new Response(new ResponseHead(503, Fields.of("Content-Length", "0")), "");
         }
-        throw new IllegalStateException("a version without a tag");
+        Key key = Key.ofPage(request.target());
+        int version = versions[key.number()];
+        Fields.Builder fields =
+                Fields.builder()
+                        .add("ETag", "\"same\"")
+                        .add("Cache-Control", cacheControl(key))
+                        .add("Cache-Tag", key.tag() + "," + passingTag(version))
+                        .add(ASKED_INDEX, String.valueOf(askedIndex))
+                        .add(VERSION, String.valueOf(version));
+        if (key.number() % 5 == 3) {
+            fields.add("Vary", "Accept-Language");
+        }
+        if (request.fields().contains("If-None-Match")) {
+            return new Response(new ResponseHead(304, fields.build()), "");
+        }
+        String body = body(key, version);
+        fields.add("Content-Type", "text/plain");
+        if (key.number() % 3 != 2) {
+            fields.add("Content-Length", String.valueOf(body.length()));
+        }
+        return new Response(new ResponseHead(200, fields.build()), body);
     }
 
-    /** Returns the hashes of the tags of a version. */
-    long[] tags(int key, int version) {
-        return IntStream.range(0, TAGS)
-                .filter(tag -> hasTag(key, version, tag))
-                .mapToLong(tag -> tagNumbers[tag])
-                .toArray();
-    }
-
-    private boolean hasTag(int key, int version, int tag) {
-        long mixed = SimRandom.mix(seed * 31 + key * 1_000_003L + version / 3);
-        return tag == (int) (mixed & 3) || (mixed >>> (8 + tag) & 3) == 0;
-    }
-
-    /** Whether a purge covers a version. */
-    boolean isCovered(Purge purge, int key, int version) {
-        String name = keys.get(key).name();
-        return switch (purge.target()) {
-            case KEYS -> purge.names().contains(name);
-            case PREFIX -> name.startsWith(purge.names().getFirst());
-            case TAGS ->
-                    IntStream.range(0, TAGS)
-                            .anyMatch(tag ->
-                                    hasTag(key, version, tag) && purge.names().contains(tag(tag)));
-            case ALL -> true;
+    private static String cacheControl(Key key) {
+        return switch (key.number() % 4) {
+            case 1 -> "max-age=1, stale-if-error=600";
+            case 2 -> "max-age=2, stale-while-revalidate=600";
+            default -> "max-age=3600, stale-if-error=600";
         };
     }
 }

@@ -1,61 +1,127 @@
 package io.neurocache.neurod.sim;
 
+import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.raft.sim.check.Violation;
-import java.util.Arrays;
+import io.neurocache.edge.http.ResponseHead;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Checks that no read which starts after a purge was acknowledged gets a version that was outdated
- * when the purge started. After a soft purge, such a version may only be served as stale.
+ * Checks the responses to reads of pages. Single-threaded.
  *
- * <p>Moments are positions in the global order of client events. Confined to one thread.
+ * <ul>
+ *   <li>A read that starts after a hard purge was confirmed gets nothing that the origin sent
+ *       before the purge began.
+ *   <li>After a soft purge, it gets that only as stale, or after a validation.
+ *   <li>A node that has applied a hard purge does not replace an error by what the purge covers.
+ * </ul>
  */
 final class PurgeRule {
-    private final Origin origin;
+    private final World world;
 
-    /** By key and version: the moment from which it must not be served. */
-    private long[][] banned;
+    /** By page. */
+    private final List<List<Ban>> bans = new ArrayList<>();
 
-    private long[][] bannedAsFresh;
+    /** A purge that has begun. */
+    static final class Order {
+        final Purge purge;
 
-    PurgeRule(Origin origin, int keys) {
-        this.origin = origin;
-        banned = new long[keys][0];
-        bannedAsFresh = new long[keys][0];
+        /** When it was confirmed. */
+        long confirmedNanos = Long.MAX_VALUE;
+
+        /** Of its log entry, if a response has told it. */
+        long index = Long.MAX_VALUE;
+
+        Order(Purge purge) {
+            this.purge = purge;
+        }
     }
+
+    /** An order, and the first version of a page that is newer. */
+    private record Ban(Order order, int version) {}
 
     /**
-     * Records an acknowledged purge.
+     * A read and its response.
      *
-     * @param versions the versions of all keys when the purge started
+     * @param causeIndex what its node had applied at the event that led to the response
      */
-    void purged(Purge purge, int[] versions, long moment) {
-        long[][] bans = purge.isSoft() ? bannedAsFresh : banned;
-        for (int key = 0; key < versions.length; key++) {
-            int known = bans[key].length;
-            if (known < versions[key]) {
-                bans[key] = Arrays.copyOf(bans[key], versions[key]);
-                Arrays.fill(bans[key], known, versions[key], Long.MAX_VALUE);
+    record Read(int node, Key key, long startNanos, long causeIndex, ResponseHead head) {}
+
+    PurgeRule(World world, int pages) {
+        this.world = world;
+        for (int page = 0; page < pages; page++) {
+            bans.add(new ArrayList<>());
+        }
+    }
+
+    /** Changes all pages that a purge may cover, and records that it begins. */
+    Order begin(Purge purge, Origin origin) {
+        Order order = new Order(purge);
+        for (int page = 0; page < bans.size(); page++) {
+            if (coversPage(purge, new Key(page, false)) || isOfPassingTag(purge)) {
+                bans.get(page).add(new Ban(order, origin.publish(page)));
             }
-            for (int version = 0; version < versions[key]; version++) {
-                if (bans[key][version] > moment && origin.isCovered(purge, key, version)) {
-                    bans[key][version] = moment;
-                }
+        }
+        return order;
+    }
+
+    private static boolean isOfPassingTag(Purge purge) {
+        return purge.names().contains(Origin.passingTag(0))
+                || purge.names().contains(Origin.passingTag(1));
+    }
+
+    private static boolean coversPage(Purge purge, Key key) {
+        String url = "https://" + Key.HOST + key.path();
+        return switch (purge.target()) {
+            case KEYS -> purge.names().contains(url);
+            case PREFIX -> url.startsWith(purge.names().getFirst());
+            case TAGS -> purge.names().contains(key.tag());
+            case ALL -> true;
+        };
+    }
+
+    /** Checks a response with status 200. */
+    void served(Read read, String body) {
+        int bodyVersion = body.isEmpty() ? 0 : Math.max(0, Traffic.number(body));
+        if (!body.equals(Origin.body(read.key(), bodyVersion))) {
+            world.violated("IntactBodies", read + " gets " + body);
+        }
+        int headVersion =
+                Traffic.number(String.valueOf(read.head().fields().first(Origin.VERSION)));
+        String status = String.valueOf(read.head().fields().first("Cache-Status"));
+        boolean replacesError = status.contains("stale-if-error") || status.contains("unreachable");
+        boolean isStale = replacesError || status.contains("ttl=-");
+        for (Ban ban : bans.get(read.key().number())) {
+            Purge purge = ban.order().purge;
+            boolean isByHead = purge.isSoft() || isOfPassingTag(purge);
+            boolean isCovered =
+                    (isByHead ? headVersion : bodyVersion) < ban.version()
+                            && (!isOfPassingTag(purge)
+                                    || purge.names().contains(Origin.passingTag(headVersion)));
+            if (isCovered
+                    && ban.order().confirmedNanos < read.startNanos()
+                    && !(purge.isSoft() && isStale)) {
+                violated("PurgeRule", read, bodyVersion, ban);
+            } else if (isCovered
+                    && replacesError
+                    && !purge.isSoft()
+                    && ban.order().index <= read.causeIndex()) {
+                violated("NoPurgedFallback", read, bodyVersion, ban);
             }
         }
     }
 
-    /** Checks the response to a read. */
-    void served(Read read, int version, boolean isFresh) {
-        int key = read.key().number();
-        if (moment(banned[key], version) < read.invoked()
-                || (isFresh && moment(bannedAsFresh[key], version) < read.invoked())) {
-            throw new Violation(
-                    "PurgeRule", read + " gets version " + version + (isFresh ? "" : " as stale"));
-        }
-    }
-
-    private static long moment(long[] bans, int version) {
-        return version < bans.length ? bans[version] : Long.MAX_VALUE;
+    private void violated(String rule, Read read, int version, Ban ban) {
+        world.violated(
+                rule,
+                "n%d serves version %d of %s, not %d, after %s at index %d: %s"
+                        .formatted(
+                                read.node(),
+                                version,
+                                read.key(),
+                                ban.version(),
+                                ban.order().purge,
+                                ban.order().index,
+                                read));
     }
 }

@@ -1,271 +1,338 @@
 package io.neurocache.neurod.sim;
 
+import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.History;
+import io.neurocache.raft.sim.check.LinearizabilityChecker;
+import io.neurocache.raft.sim.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates clients: readers at every edge, publishers that update the origin and purge the old
- * version, and clients that PUT and DELETE objects without an origin. Each acknowledged change is
- * followed by reads at every edge. Confined to one thread.
+ * The clients: readers at every edge, publishers that change the origin and purge, and writers that
+ * PUT and DELETE. Each confirmed change is followed by reads at every edge. Only 200, 201, 204 and
+ * the 404 of a DELETE confirm something. Single-threaded.
  */
 final class Traffic {
-    private static final int TRAFFIC_STREAM = 1_005;
-    private static final int PUBLISHERS = 2;
-    private static final int WRITERS = 2;
-    private static final int MAX_ATTEMPTS = 3;
-    private static final int HOT_KEYS = 2;
+    private static final int STREAM = 1_005;
+    private static final int HOT_PAGES = 2;
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
-    private final EdgeCluster edges;
-    private final EdgePlan plan;
+    private final NodeLife life;
+    private final NodePlan plan;
+    private final World world;
     private final SimRandom random;
-    private boolean isStopped;
+    private final PurgeRule purges;
+    private final PutRule puts = new PutRule();
 
-    Traffic(EdgeCluster edges) {
-        this.edges = edges;
-        plan = edges.plan;
-        random = SimRandom.of(plan.raft().seed(), TRAFFIC_STREAM);
+    /** Gets a complete response. */
+    interface Callback {
+        void responded(ResponseHead head, String body, long causeIndex);
     }
 
+    Traffic(NodeLife life) {
+        this.life = life;
+        plan = life.plan();
+        world = life.world();
+        random = SimRandom.of(plan.seed(), STREAM);
+        purges = new PurgeRule(world, plan.pages());
+    }
+
+    /** Returns the first number in a text; -1 if there is none. */
+    static int number(String text) {
+        Matcher matcher = NUMBER.matcher(text);
+        return matcher.find() ? Integer.parseInt(matcher.group()) : -1;
+    }
+
+    /** Starts the clients. They stop when the run becomes calm. */
     void start() {
-        nextRead();
-        for (int i = 0; i < PUBLISHERS; i++) {
-            pause(plan.purgeEveryMicros(), this::publish);
-        }
-        for (int i = 0; i < WRITERS; i++) {
-            pause(plan.putEveryMicros(), this::put);
-        }
+        every(plan.readMillis(), this::readBurst);
+        every(plan.purgeMillis(), () -> purge(anyNode(), anyPurge(), _ -> {}));
+        every(plan.putMillis(), this::write);
+        every(700, () -> life.origin().setDown(random.chance(200)));
     }
 
-    /** Starts no further operations. */
-    void stop() {
-        isStopped = true;
-    }
-
-    private void pause(int meanMicros, Runnable then) {
-        edges.hosts.outside(
-                1 + random.nextInt(2 * meanMicros),
+    private void every(int millis, Runnable action) {
+        world.after(
+                random.between(1, 2_000 * millis) * World.MICRO,
                 () -> {
-                    if (!isStopped) {
-                        then.run();
+                    if (!life.isCalm()) {
+                        action.run();
+                        every(millis, action);
                     }
                 });
     }
 
-    private int anyEdge() {
-        return random.between(1, edges.hosts.maxId());
+    private int anyNode() {
+        int node = random.between(1, life.maxId());
+        return life.edge(node) != null ? node : random.between(1, 3);
     }
 
-    // Readers.
-
-    private void nextRead() {
-        pause(
-                plan.readEveryMicros(),
-                () -> {
-                    read(anyEdge(), anyKey(), 0);
-                    nextRead();
-                });
+    private Key anyPage() {
+        return new Key(random.nextInt(random.chance(400) ? HOT_PAGES : plan.pages()), false);
     }
 
-    private Key anyKey() {
-        if (random.chance(600)) {
-            // A few keys are read often; the others stay cached for long.
-            return edges.keys.get(random.nextInt(HOT_KEYS));
-        }
-        int draw = random.nextInt(edges.keys.size() + edges.putKeys.size());
-        return draw < edges.keys.size()
-                ? edges.keys.get(draw)
-                : edges.putKeys.get(draw - edges.keys.size());
+    private Key anyUpload() {
+        return new Key(random.nextInt(plan.uploads()), true);
     }
 
-    private void read(int edge, Key key, int delayMicros) {
-        if (edges.process(edge) != null) {
-            edges.read(edge, key, random.chance(300), delayMicros + random.nextInt(100));
+    // ---- Readers.
+
+    private void readBurst() {
+        int node = anyNode();
+        Key key = random.chance(200) ? anyUpload() : anyPage();
+        for (int left = random.chance(300) ? 3 : 1; left > 0; left--) {
+            readWithin(plan.originMillis(), node, key);
         }
     }
 
-    /** Reads a key at every edge, now and soon after. */
+    /** Reads a key at every edge at once, and at one of them later. */
     private void probe(Key key) {
-        for (int edge = 1; edge <= edges.hosts.maxId(); edge++) {
-            int id = edge;
-            read(id, key, 0);
-            edges.hosts.outside(
-                    1 + random.nextInt(plan.leaseMicros() / 100), () -> read(id, key, 0));
-            edges.hosts.outside(1 + random.nextInt(plan.leaseMicros()), () -> read(id, key, 0));
+        for (int node = 1; node <= life.maxId(); node++) {
+            read(node, key, _ -> {});
+        }
+        readWithin(plan.leaseMillis(), anyNode(), key);
+    }
+
+    private void readWithin(int millis, int node, Key key) {
+        world.after(
+                random.between(1, 1_000 * millis) * World.MICRO, () -> read(node, key, _ -> {}));
+    }
+
+    /** Reads a key, and checks the response. */
+    void read(int node, Key key, Consumer<ResponseHead> then) {
+        if (life.edge(node) == null) {
+            return;
+        }
+        long startNanos = world.nowNanos();
+        int operation = key.isUpload() ? puts.read(key) : -1;
+        Fields fields =
+                Fields.of("Accept-Language", life.isCalm() || random.chance(700) ? "en" : "de");
+        SimExchange exchange =
+                send(
+                        node,
+                        new RequestHead("GET", "https", Key.HOST, key.path(), fields),
+                        "",
+                        (head, body, causeIndex) -> {
+                            if (head.status() == 200 && !key.isUpload()) {
+                                purges.served(
+                                        new PurgeRule.Read(node, key, startNanos, causeIndex, head),
+                                        body);
+                            } else if (head.status() == 200
+                                    && body.equals(Origin.body(key, number(body)))) {
+                                puts.served(operation, number(body));
+                            } else if (head.status() < 500
+                                    && !(key.isUpload() && head.status() == 404)) {
+                                world.violated(
+                                        "IntactBodies",
+                                        "n" + node + " sends " + head + body + " for " + key);
+                            }
+                            then.accept(head);
+                        });
+        if (exchange != null && !life.isCalm() && random.chance(30)) {
+            world.after(
+                    random.between(1, 1_000 * plan.originMillis()) * World.MICRO, exchange::leave);
         }
     }
 
-    // Publishers.
+    // ---- Publishers.
 
-    private void publish() {
-        Key key = edges.keys.get(random.nextInt(edges.keys.size()));
-        int before = edges.origin.version(key.number());
-        edges.origin.publish(key.number());
-        Purge purge = purgeFor(key, before);
-        purge(purge, key, () -> pause(plan.purgeEveryMicros(), this::publish));
-    }
-
-    private Purge purgeFor(Key key, int version) {
+    private Purge anyPurge() {
+        Key key = anyPage();
+        String url = "https://" + Key.HOST + key.path();
         boolean isSoft = random.chance(250);
         int draw = random.nextInt(100);
-        if (draw < 50) {
-            return new Purge(Purge.Target.KEYS, List.of(key.name()), isSoft);
-        }
-        if (draw < 80) {
-            String tag = edges.origin.anyTag(key.number(), version, random);
-            return new Purge(Purge.Target.TAGS, List.of(tag), isSoft);
-        }
-        if (draw < 95) {
-            return new Purge(Purge.Target.PREFIX, List.of(key.name().substring(0, 3)), isSoft);
+        if (draw < 45) {
+            return new Purge(Purge.Target.KEYS, List.of(url), isSoft);
+        } else if (draw < 85) {
+            return new Purge(
+                    Purge.Target.TAGS,
+                    List.of(draw < 65 ? key.tag() : Origin.passingTag(draw)),
+                    isSoft);
+        } else if (draw < 97) {
+            return new Purge(
+                    Purge.Target.PREFIX, List.of(url.substring(0, url.length() - 1)), isSoft);
         }
         return new Purge(Purge.Target.ALL, List.of(), isSoft);
     }
 
-    /** Purges at up to three edges in turn, until one acknowledges it. */
-    private void purge(Purge purge, Key key, Runnable then) {
-        edges.counts.purgesBegun++;
-        int[] versions = edges.origin.versions();
+    /** Changes the origin and purges; calls back with the status. */
+    void purge(int node, Purge purge, IntConsumer then) {
+        PurgeRule.Order order = purges.begin(purge, life.origin());
         List<Integer> removals = new ArrayList<>();
-        for (Key put : edges.putKeys) {
-            // A soft purge still allows stale responses, and these objects have no origin to
-            // recover from.
-            if (purge.target() == Purge.Target.ALL && !purge.isSoft()) {
-                removals.add(edges.puts.put(put, History.ABSENT));
+        if (purge.target() == Purge.Target.ALL && !purge.isSoft()) {
+            for (int upload = 0; upload < plan.uploads(); upload++) {
+                removals.add(puts.put(new Key(upload, true), History.ABSENT));
             }
         }
-        attempt(
-                purge,
-                1,
-                () -> {
-                    edges.counts.purges++;
-                    edges.rule.purged(purge, versions, edges.moment());
-                    removals.forEach(edges.puts::done);
-                    probe(key);
-                    if (!removals.isEmpty()) {
-                        edges.putKeys.forEach(this::probe);
+        send(
+                node,
+                authorized("POST", "/purge"),
+                json(purge),
+                (head, body, _) -> {
+                    if (head.status() == 200 || head.status() == 202) {
+                        order.index = number(body);
+                    } else if (head.status() != 503) {
+                        world.violated("ValidPurges", json(purge) + " gets " + body);
                     }
-                    then.run();
-                },
-                then);
+                    follow(head.status(), order, removals);
+                    then.accept(head.status());
+                });
     }
 
-    private void attempt(Purge purge, int number, Runnable done, Runnable failed) {
-        OnceFlag finished = new OnceFlag();
-        edges.reach(
-                anyEdge(),
-                random.nextInt(100),
-                process ->
-                        process.purge(
-                                purge,
-                                _ ->
-                                        edges.hosts.outside(
-                                                random.nextInt(100),
-                                                () -> {
-                                                    if (finished.set()) {
-                                                        done.run();
-                                                    }
-                                                })));
-        edges.hosts.outside(
-                3L * plan.leaseMicros(),
-                () -> {
-                    if (!finished.set()) {
-                        return;
-                    }
-                    if (number == MAX_ATTEMPTS) {
-                        failed.run();
-                    } else {
-                        attempt(purge, number + 1, done, failed);
+    /** Records a confirmation, or asks any node for it later. */
+    private void follow(int status, PurgeRule.Order order, List<Integer> removals) {
+        Purge purge = order.purge;
+        if (status == 200) {
+            order.confirmedNanos = world.nowNanos();
+            removals.forEach(puts::done);
+            life.count("confirmed purges");
+            life.confirmed(order.index);
+            probe(
+                    purge.target() == Purge.Target.KEYS
+                            ? Key.ofPage(purge.names().getFirst())
+                            : anyPage());
+        } else if (status == 202 && !life.isCalm() && random.chance(600)) {
+            world.after(
+                    random.between(1, plan.leaseMillis()) * World.MILLI,
+                    () ->
+                            send(
+                                    anyNode(),
+                                    authorized("GET", "/purge/" + order.index),
+                                    "",
+                                    (head, _, _) -> follow(head.status(), order, removals)));
+        }
+    }
+
+    private static String json(Purge purge) {
+        String target =
+                switch (purge.target()) {
+                    case KEYS -> "\"keys\":[\"" + purge.names().getFirst() + "\"]";
+                    case TAGS -> "\"tags\":[\"" + purge.names().getFirst() + "\"]";
+                    case PREFIX -> "\"prefix\":\"" + purge.names().getFirst() + "\"";
+                    case ALL -> "\"all\":true";
+                };
+        return "{" + target + ",\"soft\":" + purge.isSoft() + "}";
+    }
+
+    // ---- Writers.
+
+    private void write() {
+        Key key = anyUpload();
+        if (random.chance(800)) {
+            put(anyNode(), key, _ -> {});
+            return;
+        }
+        int operation = puts.put(key, History.ABSENT);
+        send(
+                anyNode(),
+                authorized("DELETE", key.path()),
+                "",
+                (head, _, _) -> {
+                    if (head.status() == 204 || head.status() == 404) {
+                        written(operation, key);
                     }
                 });
     }
 
-    /** Ensures that either the acknowledgement or the timeout is handled, but not both. */
-    private static final class OnceFlag {
-        private boolean isSet;
-
-        boolean set() {
-            boolean isFirst = !isSet;
-            isSet = true;
-            return isFirst;
-        }
+    /** Stores new content; calls back with the status. */
+    void put(int node, Key key, IntConsumer then) {
+        int content = puts.nextContent();
+        int operation = puts.put(key, content);
+        send(
+                node,
+                authorized("PUT", key.path()),
+                Origin.body(key, content),
+                (head, _, _) -> {
+                    if (head.status() == 201 || head.status() == 204) {
+                        written(operation, key);
+                    }
+                    then.accept(head.status());
+                });
     }
 
-    // Writers.
-
-    private void put() {
-        Key key = edges.putKeys.get(random.nextInt(edges.putKeys.size()));
-        Runnable then = () -> pause(plan.putEveryMicros(), this::put);
-        edges.counts.putsBegun++;
-        if (random.chance(200)) {
-            int operation = edges.puts.put(key, History.ABSENT);
-            attempt(Purge.key(key.name()), MAX_ATTEMPTS, () -> put(operation, key, then), then);
-        } else {
-            put(anyEdge(), key, then, then);
-        }
-    }
-
-    private void put(int operation, Key key, Runnable then) {
-        edges.counts.puts++;
-        edges.puts.done(operation);
+    private void written(int operation, Key key) {
+        life.count("confirmed writes");
+        puts.done(operation);
         probe(key);
-        then.run();
     }
 
-    /** Stores new content. Calls exactly one of the two callbacks. */
-    private void put(int edge, Key key, Runnable done, Runnable failed) {
-        int content = edges.puts.nextContent();
-        int operation = edges.puts.put(key, content);
-        OnceFlag finished = new OnceFlag();
-        edges.reach(
-                edge,
-                random.nextInt(100),
-                process ->
-                        process.put(
-                                key,
-                                content,
-                                () ->
-                                        edges.hosts.outside(
-                                                random.nextInt(100),
-                                                () -> {
-                                                    if (finished.set()) {
-                                                        put(operation, key, done);
-                                                    }
-                                                })));
-        edges.hosts.outside(
-                3L * plan.leaseMicros(),
-                () -> {
-                    if (finished.set()) {
-                        failed.run();
+    /** Checks the history of all uploads. */
+    void checkUploads() {
+        LinearizabilityChecker.Result result =
+                puts.check(new LinearizabilityChecker(), plan.uploads());
+        if (result == LinearizabilityChecker.Result.NOT_LINEARIZABLE) {
+            throw new Violation(
+                    "PutRule", "no order of the writes explains the uploads that were read");
+        }
+        life.count(result == LinearizabilityChecker.Result.LINEARIZABLE ? "decided" : "undecided");
+    }
+
+    // ---- Requests.
+
+    private static RequestHead authorized(String method, String path) {
+        return new RequestHead(
+                method,
+                "https",
+                Key.HOST,
+                path,
+                Fields.of("Authorization", "Bearer " + SimEdge.TOKEN));
+    }
+
+    /** Sends a request. There is no callback if the node is down or the response is aborted. */
+    private @Nullable SimExchange send(
+            int node, RequestHead request, String content, Callback callback) {
+        SimEdge edge = life.edge(node);
+        if (edge == null) {
+            return null;
+        }
+        long startNanos = world.nowNanos();
+        return edge.accept(
+                request,
+                content,
+                new SimExchange.Receiver() {
+                    private @Nullable ResponseHead head;
+                    private long causeIndex;
+
+                    @Override
+                    public void head(ResponseHead received) {
+                        head = received;
+                        causeIndex = edge.causeIndex();
+                    }
+
+                    @Override
+                    public void end(@Nullable String body) {
+                        ResponseHead received = head;
+                        if (received == null || body == null) {
+                            return;
+                        }
+                        world.note(received.status() * 31L + body.hashCode());
+                        if (world.isTraced()) {
+                            world.trace(
+                                    "n%d %s %s %s from %.6f: %d %.60s [%s] %s"
+                                            .formatted(
+                                                    node,
+                                                    request.method(),
+                                                    request.target(),
+                                                    content,
+                                                    startNanos / 1e9,
+                                                    received.status(),
+                                                    body.strip(),
+                                                    received.fields().first(Origin.VERSION),
+                                                    received.fields().first("Cache-Status")));
+                        }
+                        // Outside the edge, which would contain a failure.
+                        world.after(0, () -> callback.responded(received, body, causeIndex));
                     }
                 });
-    }
-
-    // The last phase.
-
-    /** Purges a key at this edge. */
-    void purgeAt(int edge, Runnable done) {
-        Key key = edges.keys.getFirst();
-        int[] versions = edges.origin.versions();
-        edges.counts.purgesBegun++;
-        edges.reach(
-                edge,
-                1,
-                process ->
-                        process.purge(
-                                Purge.key(key.name()),
-                                _ -> {
-                                    edges.counts.purges++;
-                                    edges.rule.purged(
-                                            Purge.key(key.name()), versions, edges.moment());
-                                    done.run();
-                                }));
-    }
-
-    /** Stores an object at this edge. */
-    void putAt(int edge, Runnable done) {
-        edges.counts.putsBegun++;
-        put(edge, edges.putKeys.getFirst(), done, () -> {});
     }
 }

@@ -9,6 +9,7 @@ import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.Environment;
@@ -53,7 +54,8 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         this(
                 config,
                 Environment.real(),
-                new StateMachineFiles(config.server().directory().resolve("state")),
+                new StateMachineFiles(
+                        config.server().directory().resolve("state"), PurgeHistory.MAX_BYTES),
                 new LeaseFile(
                         config.server().directory().resolve("lease"),
                         LeaseFile.BOOT_ID,

@@ -42,10 +42,12 @@ final class StateMachineFiles implements AutoCloseable {
     private static final String KEPT_REST = "kept.gz";
 
     private final Path directory;
+    private final long purgeBytes;
     private final Deque<TreeTable> tables = new ConcurrentLinkedDeque<>();
     private int made;
 
-    StateMachineFiles(Path directory) {
+    StateMachineFiles(Path directory, long purgeBytes) {
+        this.purgeBytes = purgeBytes;
         this.directory = directory;
     }
 
@@ -79,7 +81,7 @@ final class StateMachineFiles implements AutoCloseable {
                 return null;
             }
             tables.addLast(table);
-            return KvStateMachine.resume(table, new GZIPInputStream(second));
+            return KvStateMachine.resume(table, purgeBytes, new GZIPInputStream(second));
         } catch (IOException e) {
             log.warn("{} is damaged, rebuilding the keys from snapshot and log", rest);
             log.debug("{} cannot be read", rest, e);
@@ -104,7 +106,7 @@ final class StateMachineFiles implements AutoCloseable {
      */
     KvStateMachine load(SnapshotStore snapshots) throws IOException {
         TreeTable table = TreeTable.create(directory.resolve("kv-" + made++ + ".tree"));
-        KvStateMachine machine = new KvStateMachine(table);
+        KvStateMachine machine = new KvStateMachine(table, purgeBytes);
         boolean loaded = false;
         try {
             if (snapshots.current().lastIncludedIndex() > 0) {

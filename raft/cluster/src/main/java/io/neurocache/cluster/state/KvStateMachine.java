@@ -46,11 +46,12 @@ public final class KvStateMachine {
 
     /** Creates a state machine at index 0 over an empty table, which it owns from now on. */
     public KvStateMachine(KvTable table) {
-        this(
-                table,
-                new SessionTable(SessionTable.MAX_BYTES),
-                PurgeHistory.MAX_BYTES,
-                Catalog.MAX_ENTRIES);
+        this(table, PurgeHistory.MAX_BYTES);
+    }
+
+    /** Creates one with another limit for the history of purges, which all servers must share. */
+    public KvStateMachine(KvTable table, long purgeBytes) {
+        this(table, new SessionTable(SessionTable.MAX_BYTES), purgeBytes, Catalog.MAX_ENTRIES);
     }
 
     KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes, long maxEntries) {
@@ -87,9 +88,10 @@ public final class KvStateMachine {
      * @throws SnapshotException if the content is damaged
      * @throws IOException if it cannot be read
      */
-    public static KvStateMachine resume(KvTable table, InputStream in) throws IOException {
+    public static KvStateMachine resume(KvTable table, long purgeBytes, InputStream in)
+            throws IOException {
         SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        PurgeHistory purges = new PurgeHistory(table, PurgeHistory.MAX_BYTES);
+        PurgeHistory purges = new PurgeHistory(table, purgeBytes);
         Catalog kept = new Catalog(new EmptyKvTable(), Catalog.MAX_ENTRIES);
         EdgeTable edges = new EdgeTable();
         SnapshotMeta meta =

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 public final class PurgeHistory {
     /** Holds a week of four purges a second with names of 75 bytes. */
-    static final long MAX_BYTES = 256L << 20;
+    public static final long MAX_BYTES = 256L << 20;
 
     /** What a cell takes in the table besides its value. */
     private static final int OVERHEAD_BYTES = 32;

@@ -63,6 +63,9 @@ public final class SimulatedServer {
         /** Returns the event loop. */
         EventLoopGroup loop();
 
+        /** Returns the limit for the history of purges. */
+        long purgeHistoryBytes();
+
         /** Creates a connection to another server. */
         Channel newSocket();
 
@@ -105,7 +108,9 @@ public final class SimulatedServer {
                                 around::nanoTime,
                                 around::newRandom,
                                 (future, _) -> around.await(future)),
-                        new StateMachineFiles(config.server().directory().resolve("state")),
+                        new StateMachineFiles(
+                                config.server().directory().resolve("state"),
+                                around.purgeHistoryBytes()),
                         machine.store);
     }
 
@@ -173,6 +178,11 @@ public final class SimulatedServer {
     /** Returns the current election timeout. */
     public Duration electionTimeout() {
         return server.electionTimeout();
+    }
+
+    /** Returns the server as the other parts of a node use it. */
+    public ClusterAccess access() {
+        return server;
     }
 
     /** Returns the core. */

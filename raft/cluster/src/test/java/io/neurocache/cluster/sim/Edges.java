@@ -2,10 +2,31 @@ package io.neurocache.cluster.sim;
 
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.cluster.state.PurgeHistory;
 import java.util.List;
 
 /** The edges of the simulated hosts, and their clients. Single-threaded. */
 public interface Edges {
+    /** Returns what the servers of these edges are like. */
+    default Tuning tuning() {
+        return new Tuning(1_000, 300, PurgeHistory.MAX_BYTES, 1, 0);
+    }
+
+    /**
+     * What a run with edges may choose.
+     *
+     * @param leaseMillis a process gets a lease of one to two times this length
+     * @param longLeasePermille how often it gets that of production instead
+     * @param slowdown divides the rate of requests on the Raft port, which cost most of the time
+     * @param clockOffsetNanos added to the clocks of all hosts, so that they may overflow
+     */
+    record Tuning(
+            int leaseMillis,
+            int longLeasePermille,
+            long purgeHistoryBytes,
+            int slowdown,
+            long clockOffsetNanos) {}
+
     /** Starts the edge of a server that is about to start, and returns its side of the server. */
     CacheListener started(int id, SimulatedServer server);
 

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * shows it, in the order of events.
  */
 public final class QuietLogs implements BeforeAllCallback, AfterAllCallback {
-    private static final List<String> LOGGERS = List.of("io.netty", "io.neurocache");
+    private static final List<String> LOGGERS =
+            List.of("io.netty", "io.neurocache", "io.neurocache.neurod.cluster.CacheUpdates");
 
     private final Map<String, @Nullable Level> before = new HashMap<>();
 

@@ -75,7 +75,7 @@ final class RegisterClient implements ClientSocket.Listener {
         this.ids = new WriteIds(random.nextBoolean() ? "client-" + number : "", 1);
         this.server = 1 + random.nextInt(life.plan().voters());
         this.alarm = world.new Alarm(this::awake);
-        sleep(random.nextInt(life.plan().thinkMillis() + 1));
+        sleep(random.nextInt(life.thinkMillis() + 1));
     }
 
     int completed() {
@@ -229,7 +229,7 @@ final class RegisterClient implements ClientSocket.Listener {
     private void end() {
         completed++;
         isBusy = false;
-        sleepFresh(1 + random.nextInt(2 * life.plan().thinkMillis()));
+        sleepFresh(1 + random.nextInt(2 * life.thinkMillis()));
     }
 
     /** Like {@link #sleep}, but not shortened by the timeout of the last request. */
@@ -270,7 +270,7 @@ final class RegisterClient implements ClientSocket.Listener {
             history.never(operation);
         }
         isBusy = false;
-        sleepFresh(1 + random.nextInt(2 * life.plan().thinkMillis()));
+        sleepFresh(1 + random.nextInt(2 * life.thinkMillis()));
     }
 
     /** Handles a request whose outcome is unknown. */

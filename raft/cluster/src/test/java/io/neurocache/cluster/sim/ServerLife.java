@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * linearizable. {@link ServerRules} hold all the time. Single-threaded.
  */
 public final class ServerLife implements AutoCloseable {
+
     private static final int CLIENT_STREAM = 2;
     private static final int VISITOR_STREAM = 3;
     private static final int TROUBLE_STREAM = 4;
@@ -65,6 +66,7 @@ public final class ServerLife implements AutoCloseable {
     private final Visitors visitors;
     private final MessageFaults messageFaults;
     private final Edges edges;
+
     private int lastValue;
 
     /** By server: the last purge for which it was not pending. */
@@ -78,6 +80,7 @@ public final class ServerLife implements AutoCloseable {
             Function<ServerLife, Edges> newEdges,
             @Nullable Consumer<String> tracer) {
         this.plan = plan;
+
         int maxId = maxId();
         world = new World(tracer);
         network = new Network(world, maxId + 1, SimRandom.of(plan.seed(), NETWORK_STREAM));
@@ -110,14 +113,19 @@ public final class ServerLife implements AutoCloseable {
                     new ServerLife(ServerPlan.of(seed), directory, newEdges, tracer)) {
                 return life.live();
             } finally {
-                try (Stream<Path> files = Files.walk(directory)) {
-                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
+                delete(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Deletes a directory with all that is in it. */
+    public static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
         }
     }
 
@@ -247,6 +255,15 @@ public final class ServerLife implements AutoCloseable {
 
     ServerPlan plan() {
         return plan;
+    }
+
+    /** Returns the mean time between two operations of a client. */
+    int thinkMillis() {
+        return plan.thinkMillis() * edges.tuning().slowdown();
+    }
+
+    Visitors visitors() {
+        return visitors;
     }
 
     MessageFaults messageFaults() {

@@ -29,13 +29,15 @@ public final class SimHost implements ClusterListener {
     private final Path directory;
     private final SimRandom random;
     private final SimDisk disk;
-    private final long clockStart;
-    private final int skewPermille;
+    private final long clockOffset;
     private final Edges edges;
     private final DiskDamage damage;
     private final long[] remembered;
     private long clockReadings;
     private SimulatedServer.Machine machine = new SimulatedServer.Machine();
+    private long clockStart;
+    private int skewPermille;
+
     private long pausedUntil;
     private int diskMicros;
     private boolean hasLostDisk;
@@ -60,6 +62,7 @@ public final class SimHost implements ClusterListener {
         this.skewPermille = random.between(-plan.skewPermille(), plan.skewPermille());
         this.edges = life.edges();
         this.remembered = new long[life.maxId() + 1];
+        this.clockOffset = edges.tuning().clockOffsetNanos();
         calm();
     }
 
@@ -73,6 +76,10 @@ public final class SimHost implements ClusterListener {
 
     Network network() {
         return network;
+    }
+
+    Edges.Tuning tuning() {
+        return edges.tuning();
     }
 
     SimDisk disk() {
@@ -102,8 +109,19 @@ public final class SimHost implements ClusterListener {
      * equal; otherwise, Netty would sleep while an event loop shuts down.
      */
     public long nanoTime() {
+        return clockOffset + uptimeNanos();
+    }
+
+    /** Returns that time without an offset that may overflow, as Netty needs it. */
+    long uptimeNanos() {
         long now = world.nowNanos();
         return clockStart + now + now / 1000 * skewPermille + clockReadings++;
+    }
+
+    /** Changes the error of this host's clock from now on. */
+    void drift(int permille) {
+        clockStart += world.nowNanos() / 1000 * (skewPermille - permille);
+        skewPermille = permille;
     }
 
     /** Returns how long a time on this host's clock really is. */
@@ -205,9 +223,10 @@ public final class SimHost implements ClusterListener {
                                 .toList();
         // Each process may have another nodes.yaml. Short leases end within a run.
         Duration lease =
-                random.chance(300)
+                random.chance(tuning().longLeasePermille())
                         ? ClusterServerConfig.LEASE
-                        : Duration.ofMillis(random.between(1_000, 2_000));
+                        : Duration.ofMillis(
+                                random.between(tuning().leaseMillis(), 2 * tuning().leaseMillis()));
         return SimulatedServer.config(
                         id,
                         Network.address(id),

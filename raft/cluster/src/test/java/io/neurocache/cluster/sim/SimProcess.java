@@ -88,7 +88,7 @@ final class SimProcess implements SimulatedServer.Surroundings {
 
         @Override
         public long nanoTime() {
-            return host.nanoTime();
+            return host.uptimeNanos();
         }
 
         @Override
@@ -332,6 +332,11 @@ final class SimProcess implements SimulatedServer.Surroundings {
     @Override
     public EventLoopGroup loop() {
         return loop;
+    }
+
+    @Override
+    public long purgeHistoryBytes() {
+        return host.tuning().purgeHistoryBytes();
     }
 
     @Override

@@ -53,8 +53,9 @@ final class Visitors {
 
     /** Starts all visits. */
     void start(SetClient set) {
-        every(80, set::add);
-        every(20, this::sendAnything);
+        int slowdown = life.edges().tuning().slowdown();
+        every(80 * slowdown, set::add);
+        every(20 * slowdown, this::sendAnything);
         every(500, this::purge);
         if (life.plan().storesObjects()) {
             every(200, this::storeObject);

@@ -12,8 +12,11 @@ public final class World {
     /** A microsecond in nanoseconds. */
     public static final long MICRO = 1_000;
 
-    static final long MILLI = 1_000_000;
-    static final long SECOND = 1_000_000_000;
+    /** A millisecond in nanoseconds. */
+    public static final long MILLI = 1_000_000;
+
+    /** A second in nanoseconds. */
+    public static final long SECOND = 1_000_000_000;
 
     private record Event(long nanos, long number, Runnable action) implements Comparable<Event> {
         @Override
@@ -78,14 +81,14 @@ public final class World {
     }
 
     /** Ends the run. Does not throw, because an event loop would catch it. */
-    void violated(String rule, String what) {
+    public void violated(String rule, String what) {
         if (violation == null) {
             violation = new Violation(rule, what);
         }
     }
 
     /** Runs the next event. */
-    void step() {
+    public void step() {
         Event next = events.remove();
         nowNanos = next.nanos;
         happened++;

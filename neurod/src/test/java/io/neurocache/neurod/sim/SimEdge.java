@@ -1,0 +1,340 @@
+package io.neurocache.neurod.sim;
+
+import io.neurocache.cluster.server.CacheListener;
+import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.cluster.sim.SimHost;
+import io.neurocache.cluster.sim.World;
+import io.neurocache.edge.EdgeConfig;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.access.AccessToken;
+import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.Worker;
+import io.neurocache.edge.eviction.EvictionPolicy;
+import io.neurocache.edge.eviction.LruPolicy;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.edge.tls.PeerKey;
+import io.neurocache.neurod.cluster.CacheUpdates;
+import io.neurocache.neurod.cluster.EdgeMembership;
+import io.neurocache.neurod.cluster.RaftCatalog;
+import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.slab.SlabConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One process of a node: the {@link EdgeCore} of production on its server, with simulated threads,
+ * clocks and upstreams. It starts and stops in the order of {@code Node}. Single-threaded.
+ *
+ * <p>Threads take turns task by task. In addition a request may stall where it reads the clock,
+ * while all else goes on, as if its thread had lost the processor.
+ */
+final class SimEdge implements EdgeEnvironment, EdgeClock {
+    static final String TOKEN = "a-token-for-the-simulation";
+
+    private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+    private static final long LEASE_WAIT_NANOS = 2 * World.SECOND;
+    private static final int UNLEASED_STALL_PERMILLE = 100;
+
+    /** Where no lock is held, which the one real thread would pass through. */
+    private static final Pattern MAY_STALL =
+            Pattern.compile(
+                    "io\\.neurocache\\.(edge\\.(cache\\.|fill\\.|EdgeHandler)|neurod\\.sim\\.).*");
+
+    private final NodeLife life;
+    private final int id;
+    private final World world;
+    private final SimHost host;
+    private final SimRandom random;
+    private final SlabDisk disk;
+    private final List<SimLoop> loops = new ArrayList<>();
+    private final SimLoop main;
+    private final RaftCluster cluster;
+    private final EdgeCore core;
+    private final EdgeMembership membership;
+
+    private final CacheListener listener;
+    private @Nullable ExchangeHandler handler;
+    private @Nullable SimLoop running;
+    private long causeIndex;
+    private boolean isAlive = true;
+
+    /** Unwinds a stalled thread whose process has ended. */
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    SimEdge(NodeLife life, int id, ClusterAccess server, SlabDisk disk) throws IOException {
+        this.life = life;
+        this.id = id;
+        this.world = life.world();
+        this.host = life.host(id);
+        this.random = new SimRandom(life.random().nextLong());
+        this.disk = disk;
+        this.main = new SimLoop(this, world);
+        for (int i = 0; i < life.plan().loops(); i++) {
+            loops.add(new SimLoop(this, world));
+        }
+        cluster = new RaftCluster(server, host::nanoTime, life.plan().purgedNames());
+        cluster.setRoutes(life.routes());
+        SimUpstreams upstreams = new SimUpstreams(life, id);
+        core =
+                new EdgeCore(
+                        new EdgeConfig(
+                                address(),
+                                new CertificateSource.Development(disk.file()),
+                                AccessToken.of(TOKEN),
+                                disk.file(),
+                                Limits.DEFAULTS),
+                        new EdgeCore.Storage(
+                                new SlabConfig(
+                                        disk.file(),
+                                        SlabConfig.MIN_SIZE_BYTES,
+                                        SlabConfig.DEFAULT_VERIFY_INTERVAL,
+                                        this,
+                                        disk::sync),
+                                words -> new Evicting(new LruPolicy(words))),
+                        new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
+                        cluster,
+                        new RaftCatalog(server, id),
+                        EdgeObservers.NONE);
+        disk.opened();
+
+        membership = new EdgeMembership(server, id, core::replacePeers);
+        listener = new CacheUpdates(cluster, membership, core, (_, _, _) -> {});
+        main.execute(() -> awaitLease(world.nowNanos() + LEASE_WAIT_NANOS));
+    }
+
+    private HostPort address() {
+        return new HostPort("n" + id + ".example.com", 8080);
+    }
+
+    private void awaitLease(long endNanos) {
+        if (core.recovery().objects() == 0 || isLeased() || world.nowNanos() > endNanos) {
+            serve();
+        } else {
+            var _ = main.schedule(() -> awaitLease(endNanos), 10, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void serve() {
+        PeerKey key = new PeerKey("key" + id);
+        core.activate(life.routes());
+        handler = core.serve(key, Exchange::abort);
+        core.startReporting();
+        membership.announce(address(), Set.of(key.fingerprint()));
+        writeBackLater();
+    }
+
+    private void writeBackLater() {
+        var _ =
+                main.schedule(
+                        () -> {
+                            if (!life.isCalm()) {
+                                NodeLife.unchecked(disk::writeBack);
+                                writeBackLater();
+                            }
+                        },
+                        random.between(1, 10_000),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Ends the process, gracefully or not. */
+    void end(boolean isClean) throws IOException {
+        isAlive = false;
+        if (isClean) {
+            core.close();
+        } else {
+            disk.abandon(core);
+        }
+    }
+
+    CacheListener listener() {
+        return listener;
+    }
+
+    EdgeCore core() {
+        return core;
+    }
+
+    boolean isLeased() {
+        return cluster.isLeased(cluster.appliedIndex());
+    }
+
+    /** Returns whether it may serve, with a lease or after one. */
+    boolean mayServe() {
+        return cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE);
+    }
+
+    long appliedIndex() {
+        return cluster.appliedIndex();
+    }
+
+    /** Accepts a request; returns null if the edge does not listen yet. */
+    @Nullable SimExchange accept(RequestHead request, String body, SimExchange.Receiver receiver) {
+        ExchangeHandler serving = handler;
+        if (serving == null) {
+            return null;
+        }
+        SimExchange exchange =
+                new SimExchange(loops.get(random.nextInt(loops.size())), body, receiver);
+        exchange.eventLoop().execute(() -> exchange.start(serving, request));
+        return exchange;
+    }
+
+    // ---- Threads.
+
+    boolean isAlive() {
+        return isAlive;
+    }
+
+    boolean isAwake() {
+        return isAlive && !host.isPaused();
+    }
+
+    boolean isRunning(SimLoop loop) {
+        return running == loop;
+    }
+
+    /** Returns the applied index at the event that led to the running task. */
+    long causeIndex() {
+        return running == null ? appliedIndex() : causeIndex;
+    }
+
+    /** Returns when a thread that is woken now runs. */
+    long nextTurnNanos() {
+        boolean isLate = !life.isCalm() && random.chance(10);
+        return host.awakeNanos(random.between(1, isLate ? 100_000 : 30) * World.MICRO);
+    }
+
+    void run(SimLoop loop, Runnable task, long cause) {
+        running = loop;
+        causeIndex = cause;
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            // A thread that was killed in a stall finds its slab closed while it unwinds.
+            if (isAlive) {
+                throw e;
+            }
+        } finally {
+            running = null;
+        }
+    }
+
+    /** Sometimes stops the running thread; without a lease, until that is back. */
+    private void stallSometimes() {
+        SimLoop stalled = running;
+        int permille = life.plan().stallPermille();
+        if (stalled == null || permille == 0 || !life.mayStall()) {
+            return;
+        }
+        boolean awaitsLease = !isLeased();
+        if (!random.chance(awaitsLease ? UNLEASED_STALL_PERMILLE : permille) || !holdsNoLock()) {
+            return;
+        }
+        long cause = causeIndex;
+        long end = world.nowNanos() + random.between(1, awaitsLease ? 1_000 : 200) * World.MILLI;
+        world.trace("n" + id + " stalls");
+        running = null;
+        life.stall(() ->
+                !isAlive || (isAwake() && (world.nowNanos() > end || (awaitsLease && isLeased()))));
+        if (!isAlive) {
+            throw new Killed();
+        }
+        world.trace("n" + id + " goes on");
+        running = stalled;
+        causeIndex = cause;
+    }
+
+    private static boolean holdsNoLock() {
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.map(StackWalker.StackFrame::getClassName)
+                                .takeWhile(name -> !name.equals(SimLoop.class.getName()))
+                                .allMatch(MAY_STALL.asMatchPredicate()));
+    }
+
+    // ---- What the edge is given.
+
+    @Override
+    public EdgeClock clock() {
+        return this;
+    }
+
+    @Override
+    public long nanoTime() {
+        stallSometimes();
+        return host.nanoTime();
+    }
+
+    @Override
+    public long millis() {
+        stallSometimes();
+        return EPOCH_MILLIS + world.nowNanos() / World.MILLI;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public Worker worker(String name) {
+        return new SimLoop(this, world).asWorker();
+    }
+
+    /** Evicts objects although the slab is far from full. */
+    private final class Evicting implements EvictionPolicy {
+        private final EvictionPolicy lru;
+
+        Evicting(EvictionPolicy lru) {
+            this.lru = lru;
+        }
+
+        @Override
+        public int surplus(long bytes) {
+            return !life.isCalm() && random.chance(life.plan().evictPermille()) ? victim() : NONE;
+        }
+
+        @Override
+        public boolean admit(
+                byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+            return true;
+        }
+
+        @Override
+        public void added(int object, long keyHash, long bytes) {
+            lru.added(object, keyHash, bytes);
+        }
+
+        @Override
+        public void hit(int object) {
+            // Hits would be buffered by the ID of the real thread.
+        }
+
+        @Override
+        public void removed(int object) {
+            lru.removed(object);
+        }
+
+        @Override
+        public int victim() {
+            return lru.victim();
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.neurocache.neurod.sim;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.util.AttributeMap;
+import io.netty.util.DefaultAttributeMap;
+import io.neurocache.base.Check;
+import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A request of a client or a peer at a {@link SimEdge}. Single-threaded. */
+final class SimExchange implements Exchange {
+    private static final InetSocketAddress CLIENT =
+            new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 1);
+
+    private final EventLoop loop;
+    private final String requestBody;
+    private final Receiver receiver;
+    private final StringBuilder body = new StringBuilder();
+    private @Nullable RequestHead request;
+    private @Nullable Visitor visitor;
+    private @Nullable Listener listener;
+    private boolean isEnded;
+    private boolean isComplete;
+
+    /** Gets the response. */
+    interface Receiver {
+        void head(ResponseHead head);
+
+        /** Called after the head, with the whole body; or at any time with null after an abort. */
+        void end(@Nullable String body);
+    }
+
+    SimExchange(EventLoop loop, String requestBody, Receiver receiver) {
+        this.loop = loop;
+        this.requestBody = requestBody;
+        this.receiver = receiver;
+    }
+
+    /** Passes the request to a handler, as the servers do. */
+    void start(ExchangeHandler handler, RequestHead sent) {
+        request = handler.received(sent);
+        visitor =
+                handler.identify(
+                        request,
+                        new Visitor(CLIENT.getAddress(), List.of(), sent.scheme(), protocol(), ""));
+        handler.handle(this);
+    }
+
+    /** Disconnects the client. */
+    void leave() {
+        loop.execute(this::abort);
+    }
+
+    private void end(boolean complete) {
+        if (!isEnded) {
+            isEnded = true;
+            isComplete = complete;
+            receiver.end(complete ? body.toString() : null);
+            if (listener != null) {
+                listener.closed(complete);
+            }
+        }
+    }
+
+    @Override
+    public void respond(ResponseHead head, ByteBuf storedFields, boolean bodyFollows) {
+        Check.state(loop.inEventLoop(), "a response from another thread");
+        Fields.Builder fields = head.fields().toBuilder();
+        storedFields
+                .toString(ISO_8859_1)
+                .lines()
+                .forEach(line -> {
+                    int colon = line.indexOf(": ");
+                    fields.add(line.substring(0, colon), line.substring(colon + 2));
+                });
+        storedFields.release();
+        if (!isEnded) {
+            receiver.head(new ResponseHead(head.status(), fields.build()));
+        }
+        if (!bodyFollows) {
+            end(true);
+        }
+    }
+
+    @Override
+    public void writeBody(ByteBuf data) {
+        body.append(data.toString(ISO_8859_1));
+        data.release();
+    }
+
+    @Override
+    public void receiveBody(BodyReceiver bodyReceiver) {
+        loop.execute(() -> {
+            if (!isEnded) {
+                bodyReceiver.data(Unpooled.wrappedBuffer(requestBody.getBytes(ISO_8859_1)));
+                bodyReceiver.end(Fields.EMPTY);
+            }
+        });
+    }
+
+    @Override
+    public void setListener(Listener next) {
+        listener = next;
+        if (isEnded) {
+            next.closed(isComplete);
+        }
+    }
+
+    @Override
+    public void finish(Fields trailers) {
+        end(true);
+    }
+
+    @Override
+    public void abort() {
+        end(false);
+    }
+
+    @Override
+    public RequestHead request() {
+        return Objects.requireNonNull(request);
+    }
+
+    @Override
+    public Visitor visitor() {
+        return Objects.requireNonNull(visitor);
+    }
+
+    @Override
+    public HttpVersion protocol() {
+        return HttpVersion.HTTP_1_1;
+    }
+
+    @Override
+    public boolean secure() {
+        return true;
+    }
+
+    @Override
+    public InetSocketAddress remoteAddress() {
+        return CLIENT;
+    }
+
+    @Override
+    public AttributeMap connection() {
+        return new DefaultAttributeMap();
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return loop;
+    }
+
+    @Override
+    public long requestBodyLength() {
+        return requestBody.length();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public void pauseBody() {}
+
+    @Override
+    public void resumeBody() {}
+
+    @Override
+    public void interim(ResponseHead head) {}
+}

@@ -1,0 +1,278 @@
+package io.neurocache.neurod.sim;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.neurocache.cluster.sim.World;
+import io.neurocache.edge.client.BodylessCall;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.raft.sim.SimRandom;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The connections of a {@link SimEdge} to the origin and to its peers. Single-threaded. */
+final class SimUpstreams implements OriginClient, PeerClient {
+    private static final long PEER_TIMEOUT_MILLIS = 600;
+
+    private final NodeLife life;
+    private final int id;
+    private final World world;
+    private final SimRandom random;
+
+    /** By member: when a request to it failed. */
+    private final Map<Integer, Long> failedNanos = new HashMap<>();
+
+    SimUpstreams(NodeLife life, int id) {
+        this.life = life;
+        this.id = id;
+        this.world = life.world();
+        this.random = life.random();
+    }
+
+    @Override
+    public OriginCall send(
+            EventLoop loop,
+            OriginGroup group,
+            RequestHead request,
+            long bodyLength,
+            Caller caller,
+            OriginListener listener) {
+        Call call = new Call(loop, "origin", listener);
+        long askedIndex = Objects.requireNonNull(life.edge(id)).appliedIndex();
+        world.after(
+                originDelay(),
+                () -> {
+                    Origin.Response response = life.origin().respond(request, askedIndex);
+                    world.trace(
+                            "origin to n"
+                                    + id
+                                    + ": "
+                                    + request.target()
+                                    + " "
+                                    + response.head().status()
+                                    + " "
+                                    + response.head().fields().first(Origin.VERSION));
+                    world.after(
+                            originDelay(),
+                            () -> {
+                                if (!life.isCalm() && random.chance(20)) {
+                                    call.fail(OriginFailure.Kind.UNREACHABLE);
+                                    return;
+                                }
+                                call.head(response.head());
+                                boolean isTruncated = !life.isCalm() && random.chance(20);
+                                world.after(
+                                        random.nextBoolean() ? 0 : originDelay(),
+                                        () -> call.end(isTruncated ? null : response.body()));
+                            });
+                });
+        return call;
+    }
+
+    private long originDelay() {
+        boolean isSlow = !life.isCalm() && random.chance(50);
+        return random.between(1, 1000 * (isSlow ? 1_000 : life.plan().originMillis()))
+                * World.MICRO;
+    }
+
+    @Override
+    public OriginCall fetch(
+            EventLoop loop, PeerAddress address, RequestHead request, OriginListener listener) {
+        int peer = member(address);
+        Call call = new Call(loop, address.hostAndPort(), listener);
+        SimExchange.Receiver back =
+                new SimExchange.Receiver() {
+                    @Override
+                    public void head(ResponseHead head) {
+                        world.trace(
+                                "n"
+                                        + peer
+                                        + " to n"
+                                        + id
+                                        + ": "
+                                        + request.target()
+                                        + " "
+                                        + head.status()
+                                        + " "
+                                        + head.fields().first(Origin.VERSION)
+                                        + " "
+                                        + head.fields().first(PeerRequestInfo.NAME));
+                        checkIndex(peer, head);
+                        life.network().send(peer, id, () -> call.head(head));
+                    }
+
+                    @Override
+                    public void end(@Nullable String body) {
+                        life.network().send(peer, id, () -> call.end(body));
+                    }
+                };
+        life.network()
+                .send(
+                        id,
+                        peer,
+                        () -> {
+                            SimEdge edge = life.edge(peer);
+                            SimExchange exchange =
+                                    edge == null ? null : edge.accept(request, "", back);
+                            if (exchange == null) {
+                                back.end(null);
+                            } else {
+                                call.whenCanceled =
+                                        () -> life.network().send(id, peer, exchange::leave);
+                            }
+                        });
+        world.after(
+                PEER_TIMEOUT_MILLIS * World.MILLI,
+                () -> {
+                    if (!call.isOver) {
+                        failedNanos.put(peer, world.nowNanos());
+                        call.fail(OriginFailure.Kind.TIMEOUT);
+                        call.whenCanceled.run();
+                    }
+                });
+        return call;
+    }
+
+    /** Purges cover a response by its index, so no copy may have a later one than the original. */
+    private void checkIndex(int peer, ResponseHead head) {
+        PeerResponseInfo info = PeerResponseInfo.of(head.fields());
+        String asked = head.fields().first(Origin.ASKED_INDEX);
+        if (info != null && asked != null && info.asOfIndex() > Long.parseLong(asked)) {
+            world.violated("CopiesKeepTheirIndex", "n" + peer + " sends " + head);
+        }
+    }
+
+    private static int member(PeerAddress address) {
+        return address.host().charAt(1) - '0';
+    }
+
+    @Override
+    public boolean isFailing(OriginGroup group) {
+        return life.origin().isDown() && random.chance(300);
+    }
+
+    @Override
+    public boolean takeRetry(OriginGroup group) {
+        return random.nextBoolean();
+    }
+
+    @Override
+    public List<PeerAddress> order(Collection<PeerAddress> peers) {
+        int first = random.nextInt(8);
+        return peers.stream()
+                .sorted(Comparator.comparingInt(peer -> member(peer) ^ first))
+                .toList();
+    }
+
+    @Override
+    public boolean isBackingOff(PeerAddress peer) {
+        Long failed = failedNanos.get(member(peer));
+        return failed != null && world.nowNanos() - failed < World.SECOND;
+    }
+
+    @Override
+    public void retain(Collection<PeerAddress> members) {
+        failedNanos.keySet().retainAll(members.stream().map(SimUpstreams::member).toList());
+    }
+
+    /** Passes a response to the event loop of its request. The end may overtake the head. */
+    private static final class Call implements BodylessCall {
+        private final EventLoop loop;
+        private final String upstream;
+        private final OriginListener listener;
+        private Runnable whenCanceled = () -> {};
+        private @Nullable String earlyBody;
+        private boolean hasHead;
+        private boolean isOver;
+
+        Call(EventLoop loop, String upstream, OriginListener listener) {
+            this.loop = loop;
+            this.upstream = upstream;
+            this.listener = listener;
+        }
+
+        void head(ResponseHead head) {
+            String length = head.fields().first("Content-Length");
+            hasHead = true;
+            deliver(() ->
+                    listener.head(
+                            head,
+                            head.status() == 304
+                                    ? 0
+                                    : length == null ? -1 : Long.parseLong(length)));
+            if (earlyBody != null) {
+                end(earlyBody);
+            }
+        }
+
+        void end(@Nullable String body) {
+            if (body == null) {
+                fail(hasHead ? OriginFailure.Kind.TRUNCATED : OriginFailure.Kind.UNREACHABLE);
+            } else if (!hasHead) {
+                earlyBody = body;
+            } else {
+                if (!body.isEmpty()) {
+                    deliver(() -> listener.data(Unpooled.wrappedBuffer(body.getBytes(ISO_8859_1))));
+                }
+                deliver(() -> {
+                    isOver = true;
+                    listener.end(Fields.EMPTY);
+                });
+            }
+        }
+
+        void fail(OriginFailure.Kind kind) {
+            deliver(() -> {
+                isOver = true;
+                listener.failed(new OriginFailure(kind, upstream, "simulated"));
+            });
+        }
+
+        private void deliver(Runnable event) {
+            loop.execute(() -> {
+                if (!isOver) {
+                    event.run();
+                }
+            });
+        }
+
+        @Override
+        public void cancel() {
+            if (!isOver) {
+                isOver = true;
+                whenCanceled.run();
+            }
+        }
+
+        @Override
+        public String upstream() {
+            return upstream;
+        }
+
+        @Override
+        public void pause() {
+            // The whole body is one read.
+        }
+
+        @Override
+        public void resume() {}
+    }
+}

@@ -1,0 +1,237 @@
+package io.neurocache.cluster.sim;
+
+import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.raft.sim.SimRandom;
+import java.util.List;
+
+/**
+ * Injects faults that are aimed at leases: partitions, pauses and crashes of a node for about the
+ * length of a lease, mostly together with the leader; changes of members and of clock rates. These
+ * come on top of {@link Troubles}. Single-threaded.
+ */
+public final class LeaseTroubles {
+    /** Two clocks may differ by 1 % (docs/internals/decisions/0009). */
+    private static final int MAX_SKEW_PERMILLE = 5;
+
+    private final ServerLife life;
+    private final World world;
+    private final SimRandom random;
+    private final List<Fault> faults;
+    private final int leaseMillis;
+    private boolean isOver;
+    private long lastId;
+
+    /** A kind of fault. */
+    public enum Fault {
+        ISOLATE,
+        CUT_FROM_LEADER,
+        ISOLATE_AND_DISRUPT_LEADER,
+        ISOLATE_WITH_LEADER,
+        PAUSE,
+        PAUSE_AND_DISRUPT_LEADER,
+        DISRUPT_LEADER,
+        KILL,
+        KILL_BRIEFLY,
+        KILL_REPEATEDLY,
+        LOSE_POWER,
+        STOP,
+        DRIFT,
+        CLOCKS_APART,
+        REMOVE_UNNOTICED,
+        CHANGE_AND_DISRUPT_LEADER,
+        CHANGE_TWICE
+    }
+
+    /**
+     * Starts the faults.
+     *
+     * @param faults from which each one is drawn
+     * @param everyMillis the mean time between two
+     */
+    public LeaseTroubles(ServerLife life, SimRandom random, List<Fault> faults, int everyMillis) {
+        this.life = life;
+        this.world = life.world();
+        this.random = random;
+        this.faults = faults;
+        this.leaseMillis = life.edges().tuning().leaseMillis() * 3 / 2;
+        next(everyMillis);
+    }
+
+    /** Injects no further faults. {@link Troubles#stop} ends the present ones. */
+    public void stop() {
+        isOver = true;
+    }
+
+    private void next(int everyMillis) {
+        within(
+                2 * everyMillis,
+                () -> {
+                    if (life.leader() != 0 && life.member(life.leader()).commitIndex() > 0) {
+                        inject(
+                                faults.get(random.nextInt(faults.size())),
+                                life.host(life.anyServer()),
+                                life.host(life.leader()));
+                    }
+                    next(everyMillis);
+                });
+    }
+
+    private void inject(Fault fault, SimHost node, SimHost leader) {
+        world.trace(fault + " n" + node.id() + ", leader n" + leader.id());
+        switch (fault) {
+            case ISOLATE -> isolate(node);
+            case CUT_FROM_LEADER -> {
+                connect(node, leader, false);
+                within(3 * leaseMillis, life.network()::heal);
+            }
+            case ISOLATE_AND_DISRUPT_LEADER -> {
+                isolate(node);
+                disrupt(leader);
+            }
+            case ISOLATE_WITH_LEADER -> {
+                life.network().isolate(node.id());
+                life.network().isolate(leader.id());
+                connect(node, leader, true);
+                within(5 * leaseMillis, life.network()::heal);
+            }
+            case PAUSE -> pause(node);
+            case PAUSE_AND_DISRUPT_LEADER -> {
+                pause(node);
+                disrupt(leader);
+            }
+            case DISRUPT_LEADER -> disrupt(leader);
+            case KILL -> kill(node, 3 * leaseMillis);
+            case KILL_BRIEFLY -> kill(node, 20);
+            case KILL_REPEATEDLY -> {
+                for (int i = 0; i < 3; i++) {
+                    within(leaseMillis, () -> kill(node, 20));
+                }
+            }
+            case LOSE_POWER -> {
+                node.losePower();
+                within(leaseMillis, node::start);
+            }
+            case STOP -> node.restartGracefully();
+            case DRIFT -> node.drift(random.between(-MAX_SKEW_PERMILLE, MAX_SKEW_PERMILLE));
+            case CLOCKS_APART -> {
+                node.drift(-MAX_SKEW_PERMILLE);
+                leader.drift(MAX_SKEW_PERMILLE);
+                within(leaseMillis, () -> isolate(node));
+            }
+            case REMOVE_UNNOTICED -> removeUnnoticed(node, leader);
+            case CHANGE_AND_DISRUPT_LEADER -> {
+                change(life.host(random.between(1, life.maxId())));
+                within(10, () -> disrupt(leader));
+            }
+            case CHANGE_TWICE -> changeTwice(life.host(random.between(1, life.maxId())), node);
+        }
+    }
+
+    /** Removes a node that holds a lease and does not learn of it, then changes the leader. */
+    private void removeUnnoticed(SimHost node, SimHost leader) {
+        SimHost next = life.host(life.anyServer());
+        change(node);
+        within(20, () -> isolate(node));
+        if (random.nextBoolean()) {
+            within(40, () -> kill(next, 1));
+        }
+        within(leaseMillis / 2, random.chance(300) ? () -> disrupt(leader) : () -> handOver(next));
+    }
+
+    /**
+     * Adds and removes a member, or the reverse, while another server is isolated that leads soon
+     * after and may learn of the changes from a snapshot.
+     */
+    private void changeTwice(SimHost member, SimHost absent) {
+        int step = leaseMillis / 8;
+        life.network().isolate(absent.id());
+        change(member);
+        after(2 * step, () -> change(member));
+        after(2 * step + 20, () -> life.network().isolate(member.id()));
+        if (random.nextBoolean()) {
+            after(2 * step + 20, () -> ask(new ServerRequest.Snapshot(++lastId)));
+        }
+        after(
+                3 * step,
+                () -> {
+                    life.network().heal();
+                    isolate(member);
+                });
+        after(5 * step, () -> handOver(absent));
+    }
+
+    /** Removes a member or adds a learner, in runs with an operator. */
+    private void change(SimHost node) {
+        if (life.plan().operatorMillis() == 0) {
+            return;
+        }
+        if (life.configuration().contains(node.id())) {
+            ask(new MemberRequest.RemoveMember(++lastId, node.id()));
+        } else {
+            node.start();
+            ask(
+                    new MemberRequest.AddMember(
+                            ++lastId,
+                            node.id(),
+                            Network.host(node.id()) + ":" + Network.PORT,
+                            "",
+                            true));
+        }
+    }
+
+    private void handOver(SimHost next) {
+        ask(new MemberRequest.TransferLeader(++lastId, next.id()));
+    }
+
+    private void ask(Request request) {
+        if (life.leader() != 0) {
+            life.visitors().visit(life.leader()).send(request);
+        }
+    }
+
+    private void connect(SimHost one, SimHost other, boolean isConnected) {
+        boolean isCut = !isConnected && one != other;
+        life.network().cut(one.id(), other.id(), isCut);
+        life.network().cut(other.id(), one.id(), isCut);
+    }
+
+    private void disrupt(SimHost leader) {
+        switch (random.nextInt(3)) {
+            case 0 -> kill(leader, 2 * leaseMillis);
+            case 1 -> pause(leader);
+            default -> isolate(leader);
+        }
+    }
+
+    private void isolate(SimHost node) {
+        life.network().isolate(node.id());
+        within(4 * leaseMillis, life.network()::heal);
+    }
+
+    private void pause(SimHost node) {
+        node.pause(random.between(1, 2 * leaseMillis) * World.MILLI);
+    }
+
+    private void kill(SimHost node, int maxMillis) {
+        if (node.isUp()) {
+            node.kill();
+            within(maxMillis, node::start);
+        }
+    }
+
+    private void within(int maxMillis, Runnable action) {
+        after(random.between(1, maxMillis), action);
+    }
+
+    private void after(int millis, Runnable action) {
+        world.after(
+                millis * World.MILLI,
+                () -> {
+                    if (!isOver) {
+                        action.run();
+                    }
+                });
+    }
+}
