@@ -342,7 +342,7 @@ demo_edges() {
 }
 
 demo_purge() {
-  local node first
+  local node first index
   step "Purge by tag: three edges cache the news for an hour, then a new edition is published and purged on one edge"
   first=$(curl "$origin/news")
   for node in $nodes; do
@@ -357,16 +357,23 @@ demo_purge() {
     expect "edge $node serves the new edition" "$(curl "$origin/news")" "$(cat "$work/body")"
   done
 
-  step "Purge with an unresponsive edge: the purge waits until its lease has expired"
+  step "Purge with an unresponsive edge: it could still serve the old edition, so the purge is pending"
   show kill -STOP "$(running_pid neurod-3)"
   kill -STOP "$(running_pid neurod-3)"
   curl -o /dev/null "$origin/publish"
   request -X POST -d '{"tags":["news"]}' "$edge/purge"
-  expect_status "the purge completes without it" "HTTP/1.1 200"
+  expect_status "the purge is accepted, and names the edge" "HTTP/1.1 202"
+  index=$(sed -n 's/.*"index":\([0-9]*\).*/\1/p' "$work/body")
   show kill -CONT "$(running_pid neurod-3)"
   kill -CONT "$(running_pid neurod-3)"
+  for _ in $(seq 100); do
+    if curl "$edge/purge/$index" | grep -q '"pending":\[\]'; then break; fi
+    sleep 0.2
+  done
+  request "$edge/purge/$index"
+  expect_status "the purge is confirmed once the edge is back" "HTTP/1.1 200"
   request "$(edge_of 3)/news"
-  expect "edge 3 revalidates before it responds" "$(curl "$origin/news")" "$(cat "$work/body")"
+  expect "edge 3 serves the new edition" "$(curl "$origin/news")" "$(cat "$work/body")"
 }
 
 metric() { curl "$1/metrics.json" | sed -n "s/.*\"$2\":\([0-9]*\).*/\1/p"; }

@@ -93,7 +93,7 @@ def draw(picture):
         x = 126 + number * 232
         box(x, 524, 222, 30, "box", "log", 4)
         text(x + 111, 544, words, 13)
-    text(422, 584, "A purge succeeds when every edge has applied it or lost its lease.", 13.5, "soft")
+    text(422, 584, "A purge is confirmed when every edge has applied it or may not serve.", 13.5, "soft")
 
     # The first node, with everything in it
     box(32, 144, 452, 52, "hit_box", "hit")

@@ -31,7 +31,7 @@ export function purge(scope: PurgeScope, name: string): Action {
     ];
     return {
         title: `Purge ${scope} ${name}`,
-        effect: `${scope === "tag" ? UNCOUNTED : ""}The purge completes when no edge serves the purged content.`,
+        effect: `${scope === "tag" ? UNCOUNTED : ""}The purge is confirmed when no edge serves the purged content.`,
         countPath:
             scope === "tag" ? undefined : `/admin/purge?${scope}=${encodeURIComponent(name)}`,
         command: `neuroctl cache purge ${flag}${shellQuote(name)}`,

@@ -2,7 +2,7 @@ import { type FormEvent, useEffect, useState } from "react";
 import type { Action } from "../api/actions";
 import { call } from "../api/http";
 import { isObject } from "../api/wire";
-import { describeRemoval } from "../domain/objects";
+import { describePending, describeRemoval } from "../domain/objects";
 import { useDashboard } from "../store/hooks";
 import { Command } from "./CopyButton";
 import { Modal } from "./Modal";
@@ -19,7 +19,7 @@ export function ActionDialog({ action, onClose }: { action: Action | null; onClo
 type Progress =
     | { kind: "confirming" }
     | { kind: "running" }
-    | { kind: "done"; message: string }
+    | { kind: "done"; message: string; isPending: boolean }
     | { kind: "failed"; error: string };
 
 function Confirmation({ action, onClose }: { action: Action; onClose: () => void }) {
@@ -33,11 +33,16 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
         setProgress({ kind: "running" });
         const outcome = await action.run();
         if (outcome.ok) {
+            const pending = describePending(outcome.value);
+            if (pending !== null) {
+                setProgress({ kind: "done", message: pending, isPending: true });
+                return;
+            }
             const isFound = !isObject(outcome.value) || outcome.value.found !== false;
             const message = isFound
                 ? "Done. See the Events page for details."
                 : "Nothing was removed: no edge had the object.";
-            setProgress({ kind: "done", message });
+            setProgress({ kind: "done", message, isPending: false });
             return;
         }
         const isForbidden = outcome.status === 401 || outcome.status === 403;
@@ -70,7 +75,9 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
             <div role="status">
                 {progress.kind === "failed" ? <p className="message">{progress.error}</p> : null}
                 {progress.kind === "done" ? (
-                    <p className="message good">{progress.message}</p>
+                    <p className={progress.isPending ? "message" : "message good"}>
+                        {progress.message}
+                    </p>
                 ) : null}
             </div>
             <div className="dialog-end">

@@ -67,6 +67,16 @@ export function readLocalCopy(value: unknown): LocalCopy | null {
     };
 }
 
+/** Describes the reply to a purge that has not reached all nodes; null for any other reply. */
+export function describePending(value: unknown): string | null {
+    const pending: unknown = isObject(value) ? value.pending : null;
+    if (!Array.isArray(pending) || pending.length === 0) return null;
+    const nodes = pending
+        .filter(isObject)
+        .map(({ node, until }) => `n${String(node)} until ${String(until)}`);
+    return `Pending: the old content may still be served by ${nodes.join(", ")}. If a node is dead, run neuroctl cluster fence ID.`;
+}
+
 /** Describes what a purge would remove (GET /admin/purge); `value` is null without a response. */
 export function describeRemoval(value: unknown): string {
     const objects = isObject(value) ? numberOrNull(value.objects) : null;

@@ -5,7 +5,7 @@ import { addressed } from "./commands";
 import { describeEvent } from "./describeEvent";
 import { matches } from "./filter";
 import { findIdlePeriods } from "./importance";
-import { describeRemoval, purgeName } from "./objects";
+import { describePending, describeRemoval, purgeName } from "./objects";
 import { readRecording, writeRecording } from "./recording";
 import { globMatches, originOf, urlMatches } from "./routes";
 import { shellQuote } from "./shellQuote";
@@ -151,5 +151,15 @@ test("commands get the addresses of the cluster unless they are the defaults", (
     const local = { ...EMPTY_STATE, nodes: [node(1, "127.0.0.1:7000")] };
     for (const command of ["neuroctl status", "neuroctl config apply f", "curl -i /"]) {
         expect(addressed(command, local, "127.0.0.1:8080")).toBe(command);
+    }
+});
+
+test("a pending purge names the nodes that may still serve the old content", () => {
+    const pending = [{ node: 7, until: "2030-01-01T00:00:00Z" }];
+    expect(describePending({ index: 17, pending })).toMatch(
+        /^Pending: .* n7 until 2030-01-01T00:00:00Z\./,
+    );
+    for (const confirmed of [null, { index: 17, found: true }, { index: 17, pending: [] }]) {
+        expect(describePending(confirmed)).toBeNull();
     }
 });

@@ -3,6 +3,7 @@ package io.neurocache.neuroctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -11,6 +12,7 @@ import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
@@ -109,6 +111,7 @@ class NodeCommandsIT {
 
     private Reply reply(Request request) {
         return switch (request) {
+            case LeaseRequest.Fence _ -> new Reply.Written(9);
             case ServerRequest.Members _ ->
                     new Reply.Members(
                             List.of(
@@ -202,6 +205,13 @@ class NodeCommandsIT {
         assertEquals(0, run("cache", "purge", "a", "--wait"), err::toString);
         assertEquals(List.of("/purge", "/purge/17"), targets);
         assertTrue(err.toString(UTF_8).endsWith("purged on all edges\n"), err::toString);
+    }
+
+    @Test
+    void fenceNamesTheDeadNodeToTheLeader() {
+        assertEquals(0, run("cluster", "fence", "7"), err::toString);
+        assertEquals(
+                7, assertInstanceOf(LeaseRequest.Fence.class, raft.requests().getLast()).member());
     }
 
     @Test

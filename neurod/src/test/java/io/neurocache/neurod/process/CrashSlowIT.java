@@ -134,7 +134,7 @@ class CrashSlowIT {
     }
 
     /**
-     * Waits until the node has a lease, without which it revalidates first. A PUT followed by a hit
+     * Waits until the node has a lease, without which it serves no upload. A PUT followed by a hit
      * shows that it has one.
      */
     private static void awaitLease(NeurodProcess node) throws IOException, InterruptedException {

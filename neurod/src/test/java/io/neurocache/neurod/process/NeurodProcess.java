@@ -8,6 +8,7 @@ import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.raft.testing.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -218,6 +219,22 @@ final class NeurodProcess implements AutoCloseable {
 
     HttpResponse<byte[]> get(String path) throws IOException, InterruptedException {
         return send("GET", path, new byte[0]);
+    }
+
+    /** Waits until a pending purge or PUT is confirmed; the path is in its Location. */
+    void awaitConfirmed(String location) {
+        await(
+                () -> {
+                    try {
+                        return get(location).statusCode() == 200;
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new AssertionError("interrupted", e);
+                    }
+                },
+                location + " is confirmed");
     }
 
     HttpResponse<byte[]> put(String path, byte[] body) throws IOException, InterruptedException {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Publishers update objects at an origin and purge them, or replace them with PUT, while readers
- * use every edge and nodes are killed, paused or disconnected. Once a purge or PUT is acknowledged,
- * no edge may serve an older version.
+ * use every edge and nodes are killed, paused or disconnected. Once a purge or PUT is confirmed, no
+ * edge may serve an older version.
  *
  * <p>{@code -Dpurge.seconds=600} runs longer, {@code -Dpurge.seed=N} repeats the faults of a run.
  */
@@ -109,7 +109,7 @@ class PurgeTortureSlowIT {
                 PurgeTraffic.pass(random.nextInt(200, 3_500));
                 cluster.node(victim).signal("CONT");
             }
-            // Until it has a lease again, it does not serve from its cache.
+            // Until it has a lease again, purges are pending.
             PurgeTraffic.pass(1_000);
             traffic.troubleEnds();
         }

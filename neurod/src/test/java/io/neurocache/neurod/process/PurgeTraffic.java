@@ -58,6 +58,7 @@ final class PurgeTraffic {
     private final Queue<Long> troubledNanos = new ConcurrentLinkedQueue<>();
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong hits = new AtomicLong();
+    private final AtomicLong pending = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong unanswered = new AtomicLong();
 
@@ -157,7 +158,7 @@ final class PurgeTraffic {
         }
     }
 
-    /** Purges or puts until an edge acknowledges it. Returns false if the time is up before. */
+    /** Purges or puts until an edge confirms it. Returns false if the time is up before. */
     private boolean settle(HttpClient client, int key, int version, SplittableRandom random) {
         int edge = random.nextInt(nodes);
         for (int tries = 0; tries < 60; tries++) {
@@ -167,6 +168,18 @@ final class PurgeTraffic {
             try {
                 HttpResponse<String> response =
                         client.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString(UTF_8));
+                while (response.statusCode() == 202 && !isStopped.get()) {
+                    pending.incrementAndGet();
+                    pass(20);
+                    String location = response.headers().firstValue("Location").orElseThrow();
+                    response =
+                            client.send(
+                                    requestAt(edge, location).timeout(TIMEOUT).build(),
+                                    BodyHandlers.ofString(UTF_8));
+                }
+                if (response.statusCode() == 202) {
+                    return false;
+                }
                 if (response.statusCode() / 100 == 2 || response.statusCode() == 404) {
                     boolean isCalm = before % 2 == 0 && troubles.get() == before;
                     (isCalm ? calmNanos : troubledNanos).add(System.nanoTime() - begun);
@@ -285,11 +298,12 @@ final class PurgeTraffic {
     /** Prints a summary. */
     void report() {
         System.out.printf(
-                "purges: %d reads, %d hits, %d origin requests; %d purges rejected,"
-                        + " %d requests without a response; %d stale%n",
+                "purges: %d reads, %d hits, %d origin requests; %d times pending, %d purges"
+                        + " rejected, %d requests without a response; %d stale%n",
                 reads.get(),
                 hits.get(),
                 origin.requests(),
+                pending.get(),
                 refusals.get(),
                 unanswered.get(),
                 stale.size());

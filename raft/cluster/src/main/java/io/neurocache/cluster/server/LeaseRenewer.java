@@ -44,6 +44,9 @@ final class LeaseRenewer {
     private final Deque<Lease> waiting = new ArrayDeque<>();
     private Lease lease;
 
+    /** Whether the lease is still that of the last process. */
+    private boolean isResumed;
+
     /** The index of this process's holder; 0 if it has none. */
     private long own;
 
@@ -65,7 +68,7 @@ final class LeaseRenewer {
     private long requestedNanos;
     private boolean isDue = true;
 
-    /** Resumes the lease of the last process, as one that has ended. */
+    /** Resumes the lease of the last process as one that has ended, until there is a leader. */
     LeaseRenewer(
             RaftNode node,
             CacheListener cache,
@@ -87,6 +90,7 @@ final class LeaseRenewer {
                     new Lease(nowNanos, saved.endNanos(), saved.staleNanos(), saved.index())
                             .atMost(nowNanos, Long.MAX_VALUE);
             cache.leaseChanged(lease);
+            isResumed = true;
         }
     }
 
@@ -193,7 +197,9 @@ final class LeaseRenewer {
 
         own = 0;
         waiting.clear();
-        hold(lease.atMost(nowNanos + length, staleNanos), kv);
+        // A node that was down may have been fenced, and can now get a new lease instead.
+        hold(lease.atMost(nowNanos + length, isResumed ? 0 : staleNanos), kv);
+        isResumed = false;
         registering = request;
         requests.send(
                 id ->

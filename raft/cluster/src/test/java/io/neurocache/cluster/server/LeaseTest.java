@@ -249,6 +249,20 @@ class LeaseTest {
     }
 
     @Test
+    void aFencedNodeThatStartsAgainServesNothingOnceItKnowsALeader() {
+        int dead = cutOffFollower();
+        cluster.raft.crash(dead);
+        fence(dead);
+        cluster.raft.restart(dead);
+        cluster.run(1);
+        assertTrue(cluster.serves(dead), "it cannot know");
+        cluster.stuck.add(dead);
+        cluster.raft.heal();
+
+        cluster.until(() -> !cluster.serves(dead));
+    }
+
+    @Test
     void aRemovedNodeThatRunsReturnsItsLease() {
         cluster.setLearners(GUEST);
         cluster.until(() -> cluster.isLeased(GUEST));

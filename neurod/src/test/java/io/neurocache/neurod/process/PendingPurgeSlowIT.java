@@ -1,0 +1,105 @@
+package io.neurocache.neurod.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.neurocache.cluster.client.RaftClient;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Hits and purges while real nodes are paused, dead or stopped. */
+class PendingPurgeSlowIT {
+    private static final String KEY = "g/a";
+    private static final String PATH = "/cache/" + KEY;
+
+    @TempDir Path folder;
+
+    private NeurodCluster start(VersionedOrigin origin) throws IOException {
+        String route = "origins: [{ pattern: \"g/**\", origin: \"" + origin.address() + "\" }]\n";
+        Path file = Files.writeString(folder.resolve("origins.yaml"), route);
+        return NeurodCluster.start(folder, 3, "--origins", file.toString());
+    }
+
+    private static String text(HttpResponse<byte[]> response) {
+        return new String(response.body(), UTF_8);
+    }
+
+    private static HttpResponse<byte[]> purge(NeurodProcess node) throws Exception {
+        return node.post("/purge", "{\"prefix\":\"g/\"}");
+    }
+
+    /** Returns the path under which a purge can be followed. */
+    private static String assertPending(HttpResponse<byte[]> purge, int id) {
+        assertEquals(202, purge.statusCode(), text(purge));
+        assertTrue(text(purge).contains("{\"node\":" + id + ",\"until\":"), text(purge));
+        return purge.headers().firstValue("Location").orElseThrow();
+    }
+
+    @Test
+    void aPurgeWaitsForAPausedNodeButNotForOneThatWasFencedOrStopped() throws Exception {
+        try (VersionedOrigin origin = new VersionedOrigin();
+                NeurodCluster cluster = start(origin);
+                RaftClient client = cluster.client(Duration.ofSeconds(30))) {
+            NeurodProcess leader = cluster.node(cluster.awaitLeader());
+            int away = (cluster.awaitLeader() + 1) % 3;
+            origin.publish(KEY, 1);
+            cluster.node(away).awaitMetric("held", 1);
+            assertEquals("1", text(cluster.node(away).get(PATH)));
+
+            cluster.node(away).signal("STOP");
+            origin.publish(KEY, 2);
+            String paused = assertPending(purge(leader), away + 1);
+            assertPending(leader.get(paused), away + 1);
+            cluster.node(away).signal("CONT");
+            leader.awaitConfirmed(paused);
+            assertEquals("2", text(cluster.node(away).get(PATH)));
+
+            cluster.node(away).kill();
+            String dead = assertPending(purge(leader), away + 1);
+            client.fence(away + 1);
+            leader.awaitConfirmed(dead);
+
+            NeurodProcess back = cluster.restart(away);
+            back.awaitReady();
+            back.awaitMetric("held", 1);
+            assertEquals(0, back.stop());
+            HttpResponse<byte[]> purge = purge(leader);
+            assertTrue(!text(purge).contains("\"node\":" + (away + 1)), text(purge));
+        }
+    }
+
+    @Test
+    void withoutAMajorityHitsGoOnAfterARestartAndPurgedPagesStayPurged() throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/sys/kernel/random/boot_id")), "requires Linux");
+        try (VersionedOrigin origin = new VersionedOrigin();
+                NeurodCluster cluster = start(origin)) {
+            NeurodProcess last = cluster.node(2);
+            last.awaitMetric("held", 1);
+            origin.publish(KEY, 1);
+            origin.publish("g/kept", 1);
+            last.get(PATH);
+            last.get("/cache/g/kept");
+            origin.publish(KEY, 2);
+            HttpResponse<byte[]> purge = last.post("/purge", "{\"prefix\":\"" + KEY + "\"}");
+            purge.headers().firstValue("Location").ifPresent(last::awaitConfirmed);
+            for (int i = 2; i >= 0; i--) {
+                cluster.node(i).kill();
+            }
+            NeurodProcess again = cluster.restart(2);
+            again.awaitReady();
+
+            String status =
+                    again.get("/cache/g/kept").headers().firstValue("Cache-Status").orElseThrow();
+            assertTrue(status.contains("hit") && status.contains("lease-lost"), status);
+            assertEquals("2", text(again.get(PATH)));
+            assertEquals(503, purge(again).statusCode());
+        }
+    }
+}
