@@ -12,6 +12,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.ResponseTimes;
@@ -226,7 +227,13 @@ final class Fill implements OriginListener {
                             ? origins.responseTimeout()
                             : request.timeout());
             ResponseHead stored = validation == null ? null : validation.stored();
-            FetchRequest fetch = request.toFetch(shared.requests(), stored, !fillKey.isEmpty());
+            // Without a lease, peers are probably out of reach. Only uploads need them.
+            Cluster cluster = shared.cluster();
+            boolean usesPeers =
+                    !fillKey.isEmpty()
+                            && (cluster.isLeased(cluster.appliedIndex())
+                                    || !CacheKey.isPage(request.key()));
+            FetchRequest fetch = request.toFetch(shared.requests(), stored, usesPeers);
             call = shared.upstreams().fetch(loop, fetch, this);
             isSent = true;
         } finally {

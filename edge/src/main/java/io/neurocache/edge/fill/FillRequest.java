@@ -72,12 +72,12 @@ public record FillRequest(
      * cannot be shared, and for objects that a peer requests from this edge.
      *
      * @param stored a response to validate, or null
-     * @param isShared whether other requests may join the fill
+     * @param usesPeers whether peers may be asked although there is an origin
      */
     FetchRequest toFetch(
-            UpstreamRequestBuilder requests, @Nullable ResponseHead stored, boolean isShared) {
+            UpstreamRequestBuilder requests, @Nullable ResponseHead stored, boolean usesPeers) {
         RequestHead toOrigin = requests.shared(client, stored);
-        boolean mayAskPeers = stored == null && !isFromPeer && (isShared || origins == null);
+        boolean mayAskPeers = stored == null && !isFromPeer && (usesPeers || origins == null);
         return new FetchRequest(
                 key(),
                 routeIdentity,

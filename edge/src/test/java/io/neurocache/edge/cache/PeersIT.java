@@ -136,6 +136,18 @@ class PeersIT {
     }
 
     @Test
+    void anEdgeWithoutALeaseAsksNoPeerForAPage() throws Exception {
+        edge(1).cluster().loseLease(0);
+        for (int page = 0; page < 20; page++) {
+            assertEquals("v1", edge(1).get("/site/" + page).body());
+        }
+        assertEquals(
+                0,
+                edge(2).edge().counters().peerRequests.sum()
+                        + edge(3).edge().counters().peerRequests.sum());
+    }
+
+    @Test
     void aColdObjectIsFetchedOnceForAllEdges() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
         for (int object = 0; object < 20; object++) {
