@@ -61,6 +61,7 @@ final class NodeLife implements Edges {
     private @Nullable LeaseTroubles troubles;
     private boolean isCalm;
     private boolean isStalled;
+    private long losses;
 
     /** Work with files, which do not fail. */
     interface FileWork {
@@ -138,6 +139,7 @@ final class NodeLife implements Edges {
 
     @Override
     public void lostPower(int id) {
+        mayLoseUploads();
         SlabDisk disk = disks.get(id);
         if (disk != null) {
             unchecked(disk::losePower);
@@ -216,7 +218,7 @@ final class NodeLife implements Edges {
                     done ->
                             traffic.put(
                                     id,
-                                    new Key(0, true),
+                                    Traffic.KEPT,
                                     status -> done.accept(status == 201 || status == 204)));
         }
         for (int id : members) {
@@ -238,9 +240,7 @@ final class NodeLife implements Edges {
                     REQUEST_SECONDS,
                     done ->
                             traffic.read(
-                                    id,
-                                    new Key(0, true),
-                                    head -> done.accept(head.status() == 200)));
+                                    id, Traffic.KEPT, head -> done.accept(head.status() == 200)));
         }
         life.await(
                 "requests hold on to something",
@@ -310,6 +310,16 @@ origins:
         } catch (IOException | ConfigException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Records an event after which a confirmed upload may be gone. */
+    void mayLoseUploads() {
+        losses++;
+    }
+
+    /** Returns a number that changes with each such event, and with each change of members. */
+    long losses() {
+        return losses + life.configurationIndex();
     }
 
     void count(String what) {

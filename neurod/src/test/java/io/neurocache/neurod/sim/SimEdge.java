@@ -8,6 +8,7 @@ import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.access.AccessToken;
+import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginCost;
@@ -115,7 +116,16 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         disk.opened();
 
         membership = new EdgeMembership(server, id, core::replacePeers);
-        listener = new CacheUpdates(cluster, membership, core, (_, _, _) -> {});
+        listener =
+                new CacheUpdates(
+                        cluster,
+                        membership,
+                        core,
+                        (_, purge, _) -> {
+                            if (purge.target() == Purge.Target.ALL) {
+                                life.mayLoseUploads();
+                            }
+                        });
         main.execute(() -> awaitLease(world.nowNanos() + LEASE_WAIT_NANOS));
     }
 
@@ -308,7 +318,11 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
         @Override
         public int surplus(long bytes) {
-            return !life.isCalm() && random.chance(life.plan().evictPermille()) ? victim() : NONE;
+            if (life.isCalm() || !random.chance(life.plan().evictPermille())) {
+                return NONE;
+            }
+            life.mayLoseUploads();
+            return victim();
         }
 
         @Override

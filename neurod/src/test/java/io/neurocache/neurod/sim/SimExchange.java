@@ -42,7 +42,7 @@ final class SimExchange implements Exchange {
         void head(ResponseHead head);
 
         /** Called after the head, with the whole body; or at any time with null after an abort. */
-        void end(@Nullable String body);
+        void end(@Nullable String body, Fields trailers);
     }
 
     SimExchange(EventLoop loop, String requestBody, Receiver receiver) {
@@ -66,11 +66,11 @@ final class SimExchange implements Exchange {
         loop.execute(this::abort);
     }
 
-    private void end(boolean complete) {
+    private void end(boolean complete, Fields trailers) {
         if (!isEnded) {
             isEnded = true;
             isComplete = complete;
-            receiver.end(complete ? body.toString() : null);
+            receiver.end(complete ? body.toString() : null, trailers);
             if (listener != null) {
                 listener.closed(complete);
             }
@@ -93,7 +93,7 @@ final class SimExchange implements Exchange {
             receiver.head(new ResponseHead(head.status(), fields.build()));
         }
         if (!bodyFollows) {
-            end(true);
+            finish(Fields.EMPTY);
         }
     }
 
@@ -123,12 +123,12 @@ final class SimExchange implements Exchange {
 
     @Override
     public void finish(Fields trailers) {
-        end(true);
+        end(true, trailers);
     }
 
     @Override
     public void abort() {
-        end(false);
+        end(false, Fields.EMPTY);
     }
 
     @Override

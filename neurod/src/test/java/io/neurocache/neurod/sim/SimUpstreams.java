@@ -81,7 +81,10 @@ final class SimUpstreams implements OriginClient, PeerClient {
                                 boolean isTruncated = !life.isCalm() && random.chance(20);
                                 world.after(
                                         random.nextBoolean() ? 0 : originDelay(),
-                                        () -> call.end(isTruncated ? null : response.body()));
+                                        () ->
+                                                call.end(
+                                                        isTruncated ? null : response.body(),
+                                                        Fields.EMPTY));
                             });
                 });
         return call;
@@ -120,8 +123,8 @@ final class SimUpstreams implements OriginClient, PeerClient {
                     }
 
                     @Override
-                    public void end(@Nullable String body) {
-                        life.network().send(peer, id, () -> call.end(body));
+                    public void end(@Nullable String body, Fields trailers) {
+                        life.network().send(peer, id, () -> call.end(body, trailers));
                     }
                 };
         life.network()
@@ -133,7 +136,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
                             SimExchange exchange =
                                     edge == null ? null : edge.accept(request, "", back);
                             if (exchange == null) {
-                                back.end(null);
+                                back.end(null, Fields.EMPTY);
                             } else {
                                 call.whenCanceled =
                                         () -> life.network().send(id, peer, exchange::leave);
@@ -199,7 +202,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         private final String upstream;
         private final OriginListener listener;
         private Runnable whenCanceled = () -> {};
-        private @Nullable String earlyBody;
+        private Runnable afterHead = () -> {};
         private boolean hasHead;
         private boolean isOver;
 
@@ -218,23 +221,21 @@ final class SimUpstreams implements OriginClient, PeerClient {
                             head.status() == 304
                                     ? 0
                                     : length == null ? -1 : Long.parseLong(length)));
-            if (earlyBody != null) {
-                end(earlyBody);
-            }
+            afterHead.run();
         }
 
-        void end(@Nullable String body) {
+        void end(@Nullable String body, Fields trailers) {
             if (body == null) {
                 fail(hasHead ? OriginFailure.Kind.TRUNCATED : OriginFailure.Kind.UNREACHABLE);
             } else if (!hasHead) {
-                earlyBody = body;
+                afterHead = () -> end(body, trailers);
             } else {
                 if (!body.isEmpty()) {
                     deliver(() -> listener.data(Unpooled.wrappedBuffer(body.getBytes(ISO_8859_1))));
                 }
                 deliver(() -> {
                     isOver = true;
-                    listener.end(Fields.EMPTY);
+                    listener.end(trailers);
                 });
             }
         }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class Traffic {
     private static final int STREAM = 1_005;
     private static final int HOT_PAGES = 2;
+
+    /** The upload that is overwritten, but never deleted. */
+    static final Key KEPT = new Key(0, true);
+
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     private final NodeLife life;
@@ -33,6 +37,9 @@ final class Traffic {
     private final SimRandom random;
     private final PurgeRule purges;
     private final PutRule puts = new PutRule();
+
+    /** {@link NodeLife#losses} at the start of the last confirmed PUT of {@link #KEPT}. */
+    private long keptLosses = -1;
 
     /** Gets a complete response. */
     interface Callback {
@@ -115,6 +122,7 @@ final class Traffic {
         }
         long startNanos = world.nowNanos();
         int operation = key.isUpload() ? puts.read(key) : -1;
+        long losses = keptLosses;
         Fields fields =
                 Fields.of("Accept-Language", life.isCalm() || random.chance(700) ? "en" : "de");
         SimExchange exchange =
@@ -135,6 +143,11 @@ final class Traffic {
                                 world.violated(
                                         "IntactBodies",
                                         "n" + node + " sends " + head + body + " for " + key);
+                            } else if (head.status() == 404
+                                    && key.equals(KEPT)
+                                    && losses == life.losses()) {
+                                world.violated(
+                                        "UploadsStay", "n" + node + " answers 404 for " + key);
                             }
                             then.accept(head);
                         });
@@ -228,7 +241,7 @@ final class Traffic {
 
     private void write() {
         Key key = anyUpload();
-        if (random.chance(800)) {
+        if (key.equals(KEPT) || random.chance(600)) {
             put(anyNode(), key, _ -> {});
             return;
         }
@@ -246,6 +259,7 @@ final class Traffic {
 
     /** Stores new content; calls back with the status. */
     void put(int node, Key key, IntConsumer then) {
+        long losses = life.losses();
         int content = puts.nextContent();
         int operation = puts.put(key, content);
         send(
@@ -254,6 +268,7 @@ final class Traffic {
                 Origin.body(key, content),
                 (head, _, _) -> {
                     if (head.status() == 201 || head.status() == 204) {
+                        keptLosses = key.equals(KEPT) ? losses : keptLosses;
                         written(operation, key);
                     }
                     then.accept(head.status());
@@ -310,7 +325,7 @@ final class Traffic {
                     }
 
                     @Override
-                    public void end(@Nullable String body) {
+                    public void end(@Nullable String body, Fields trailers) {
                         ResponseHead received = head;
                         if (received == null || body == null) {
                             return;

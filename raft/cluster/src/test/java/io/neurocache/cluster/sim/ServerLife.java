@@ -67,6 +67,7 @@ public final class ServerLife implements AutoCloseable {
     private final MessageFaults messageFaults;
     private final Edges edges;
 
+    private long configurationIndex;
     private int lastValue;
 
     /** By server: the last purge for which it was not pending. */
@@ -161,6 +162,18 @@ public final class ServerLife implements AutoCloseable {
     @Override
     public void close() {
         hosts.forEach(SimHost::kill);
+    }
+
+    /** Returns the highest index that any server has seen for a configuration. */
+    public long configurationIndex() {
+        for (SimHost host : hosts) {
+            SimulatedServer server = host.server();
+            if (server != null) {
+                configurationIndex =
+                        Math.max(configurationIndex, server.node().configurationIndex());
+            }
+        }
+        return configurationIndex;
     }
 
     Configuration configuration() {
