@@ -65,7 +65,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         this.streams =
                 new StreamInput.Connection(
                         serverContext, HttpVersion.HTTP_3, address, true, share, waste);
-        this.buffers = new QuicBuffers(channel, share);
+        this.buffers = new QuicBuffers(channel, share, serverContext.memory.quicMemory());
     }
 
     static void addTo(QuicChannel channel, ServerContext serverContext) {

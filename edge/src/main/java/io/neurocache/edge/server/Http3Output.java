@@ -21,15 +21,22 @@ final class Http3Output implements StreamOutput {
 
     private final QuicStreamChannel channel;
     private final FlushConsolidator flush;
+    private final QuicBuffers buffers;
 
-    Http3Output(QuicStreamChannel channel, Share share) {
+    Http3Output(QuicStreamChannel channel, Share share, QuicBuffers buffers) {
         this.channel = channel;
+        this.buffers = buffers;
         this.flush = new FlushConsolidator(channel, share);
     }
 
     @Override
     public Channel channel() {
         return channel;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return channel.isWritable() && buffers.mayWrite(channel);
     }
 
     @Override

@@ -31,7 +31,8 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
         this.channel = channel;
         this.waste = connection.waste();
         this.buffers = buffers;
-        this.input = new StreamInput(connection, new Http3Output(channel, connection.share()));
+        this.input =
+                new StreamInput(connection, new Http3Output(channel, connection.share(), buffers));
     }
 
     @Override
@@ -60,8 +61,10 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
 
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-            buffers.written(bytes(message));
-            Futures.ignored(ctx.write(message, promise));
+            int bytes = bytes(message);
+            ChannelPromise taken = promise.unvoid();
+            taken.addListener(_ -> buffers.written(taken.isSuccess() ? bytes : 0));
+            Futures.ignored(ctx.write(message, taken));
         }
 
         private static int bytes(Object message) {

@@ -9,8 +9,10 @@ import java.util.function.LongSupplier;
  * charges the difference to the connections that can have caused it.
  *
  * <p>The QUIC library keeps about 150 bytes for each unread STREAM frame, even one of a single
- * byte, and its statistics do not tell such input from an upload that waits. To assume the worst
- * would end honest uploads. So the worst is only assumed as far as the process has grown.
+ * byte; up to 2.5 KB for each ACK frame of its own that is not acknowledged; and all of a stream
+ * after the first byte that is not acknowledged. Its statistics do not tell these from an upload
+ * that waits or a long download. To assume the worst would end honest transfers. So the worst is
+ * only assumed as far as the process has grown.
  *
  * <p>Confined to the event loop of QUIC.
  */
@@ -21,7 +23,9 @@ final class QuicMemory {
     private final Set<QuicBuffers> connections = new LinkedHashSet<>();
     private final LongSupplier unchargedBytes;
     private final long stepBytes;
-    private long receivedBytes;
+
+    /** The most that can have been allocated since the last measurement. */
+    private long growthBytes;
 
     /** The most native memory that QUIC's connections could not account for. */
     private long otherBytes;
@@ -34,9 +38,9 @@ final class QuicMemory {
      */
     QuicMemory(long capacityBytes, LongSupplier unchargedBytes) {
         this.unchargedBytes = unchargedBytes;
-        this.stepBytes = capacityBytes / 2 / QuicBuffers.MAX_AMPLIFICATION;
+        this.stepBytes = capacityBytes / 2;
         // The first datagram finds out what the process holds without QUIC.
-        this.receivedBytes = stepBytes;
+        this.growthBytes = stepBytes;
     }
 
     void add(QuicBuffers connection) {
@@ -47,13 +51,16 @@ final class QuicMemory {
         connections.remove(connection);
     }
 
-    /**
-     * Counts a datagram. Measures before the input since the last time can take half the budget.
-     */
+    /** Counts output, for the next datagram. */
+    void written(int bytes) {
+        growthBytes += bytes;
+    }
+
+    /** Counts a datagram. Measures before traffic since the last time can take half the budget. */
     void received(int bytes, long nowNanos) {
-        receivedBytes += bytes;
-        if (receivedBytes > stepBytes) {
-            receivedBytes = 0;
+        growthBytes += (long) QuicBuffers.MAX_AMPLIFICATION * bytes;
+        if (growthBytes > stepBytes) {
+            growthBytes = 0;
             measure(nowNanos);
         }
     }
@@ -65,7 +72,7 @@ final class QuicMemory {
         for (QuicBuffers connection : connections) {
             connection.measure(nowNanos);
             unexplained -= connection.estimatedBytes();
-            possible += connection.maxInputBytes();
+            possible += connection.maxBytes();
             weights += connection.weight();
         }
         otherBytes = Math.max(otherBytes, unexplained - possible);

@@ -90,7 +90,7 @@ final class StreamExchange extends BaseExchange {
 
     @Override
     public boolean isWritable() {
-        return !ended() && share.isOpen() && channel.isWritable();
+        return !ended() && share.isOpen() && output.isWritable();
     }
 
     @Override

@@ -24,6 +24,11 @@ interface StreamOutput {
     /** Returns the channel of the stream. */
     Channel channel();
 
+    /** Returns whether the stream takes more now. The channel has an event when that changes. */
+    default boolean isWritable() {
+        return channel().isWritable();
+    }
+
     /**
      * Writes a head.
      *

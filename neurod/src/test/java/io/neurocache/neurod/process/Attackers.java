@@ -132,6 +132,15 @@ final class Attackers implements AutoCloseable {
         }
     }
 
+    /** Opens an HTTP/3 connection that asks for acknowledgments and gives none. */
+    void sendPings() throws InterruptedException, GeneralSecurityException {
+        var sender = new QuicFragments();
+        if (connectQuic(sender) != null) {
+            sender.ping(server);
+            fragments.add(sender);
+        }
+    }
+
     private @Nullable QuicChannel connectQuic(QuicFragments tap) throws InterruptedException {
         QuicSslContext quic =
                 QuicSslContextBuilder.forClient()

@@ -93,6 +93,7 @@ final class MemoryAttackSlowIT {
         String download = "GET /large HTTP/1.1\r\nHost: a\r\n\r\n";
         return List.of(
                 new Attack("HTTP/3 fragments of one byte", 6, Attackers::sendFragments),
+                new Attack("HTTP/3 pings without acknowledgments", 1, Attackers::sendPings),
                 new Attack(
                         "HTTP/3 heads",
                         30,

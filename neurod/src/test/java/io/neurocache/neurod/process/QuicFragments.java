@@ -27,11 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over a client's QUIC connection after the handshake, and sends what no library would:
- * STREAM frames of one byte behind a gap. Sits between the socket and the QUIC codec. Protects its
- * packets with AES-128-GCM (RFC 9001 §5).
+ * STREAM frames of one byte behind a gap, or PING frames without ever an acknowledgment. Sits
+ * between the socket and the QUIC codec. Protects its packets with AES-128-GCM (RFC 9001 §5).
  */
 final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylog {
     private static final int PACKETS = 1_500;
+    private static final int PINGS = 60_000;
     private static final int FRAMES = 160;
     private static final int PACKETS_IN_FLIGHT = 20;
     private static final int HEADER_BYTES = 25;
@@ -91,6 +92,21 @@ final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylo
                     return;
                 }
                 acknowledgments.drainPermits();
+            }
+        }
+    }
+
+    /**
+     * Sends 2.5 MB, or less if the server stops replying. The library keeps its ACK frames, which
+     * gaps in the packet numbers make large: 140 MB.
+     */
+    void ping(InetSocketAddress server) throws GeneralSecurityException, InterruptedException {
+        hasTakenOver = true;
+        for (int i = 0; i < PINGS; i++) {
+            packetNumber++;
+            send(new byte[] {0x01}, server);
+            if (!acknowledgments.tryAcquire(2, TimeUnit.SECONDS)) {
+                return;
             }
         }
     }
