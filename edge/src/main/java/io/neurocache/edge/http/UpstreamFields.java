@@ -45,7 +45,7 @@ public final class UpstreamFields {
                     X-HTTP-Method X-HTTP-Method-Override X-Method-Override
                     Content-* Digest Repr-Digest Expect
                     If-Match If-None-Match If-Modified-Since If-Unmodified-Since If-Range Range
-                    Host
+                    Request-Range Host
                     """
                             + PeerRequestInfo.NAME);
 

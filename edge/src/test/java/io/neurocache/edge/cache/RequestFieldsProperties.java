@@ -59,6 +59,7 @@ class RequestFieldsProperties {
                     "Front-End-Https",
                     "X-HTTP-Method-Override",
                     "X-Method-Override",
+                    "Request-Range",
                     "Surrogate-Capability");
 
     /** Fields of that kind whose sender may get the response stored for clients without them. */
