@@ -3,6 +3,7 @@ package io.neurocache.neurod.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.RaftClient;
@@ -43,10 +44,12 @@ class MembershipSlowIT {
             for (int i = 0; i < 3; i++) {
                 awaitGone(cluster.node(i), "/cache/a");
             }
-            // Two of three nodes are down. The only voter keeps working, and their leases expire.
+            // Two of three nodes are down. The only voter keeps working.
             cluster.node(1).kill();
             cluster.node(2).kill();
-            assertEquals(201, cluster.node(0).put("/cache/b", BODY).statusCode());
+            client.fence(2);
+            client.fence(3);
+            assertEquals(List.of(), purge(client, "b").pending());
             client.put(name("k"), name("v"));
         }
     }
@@ -81,13 +84,14 @@ class MembershipSlowIT {
 
             client.removeMember(4);
             again.await(() -> status(again, "/health") == 503, "n4 was removed");
-            // An edge outside the cluster cannot revalidate objects without an origin.
+            // An edge outside the cluster serves no uploads.
             again.await(() -> status(again, "/cache/mine") == 503, "the lease has expired");
             assertEquals(0, again.metric("held"));
             assertEquals(1, cluster.node(0).metric("held"));
             assertTrue(!isAt(client, "mine", 4), "the catalog no longer lists n4");
             assertArrayEquals(BODY, cluster.node(1).get("/cache/mine").body());
-            purge(client, "mine");
+            // n4 returns its lease, so this does not take an hour.
+            cluster.node(0).awaitConfirmed("/purge/" + purge(client, "mine").index());
             assertEquals(404, cluster.node(1).get("/cache/mine").statusCode());
         }
     }
@@ -106,9 +110,12 @@ class MembershipSlowIT {
             assertTrue(client.members().get(1).isDrained());
             assertArrayEquals(BODY, drained.get("/cache/a").body());
             awaitPut(cluster, drained, "/cache/b");
-            // Only n2 has b, there is no origin, and peers do not send requests to n2.
+            // Peers get b from its second copy, not from n2.
             cluster.await(() -> isAt(client, "b", 2), () -> "n2 has reported b");
-            assertEquals(404, cluster.node(0).get("/cache/b").statusCode());
+            long asked = drained.metric("peer_requests");
+            awaitFromPeer(cluster, cluster.node(0), "/cache/b");
+            awaitFromPeer(cluster, cluster.node(2), "/cache/b");
+            assertEquals(asked, drained.metric("peer_requests"));
 
             drained.kill();
             NeurodProcess again = cluster.restart(1);
@@ -118,7 +125,7 @@ class MembershipSlowIT {
                     "n2 is still draining after a restart");
             client.undrain(2);
             again.await(() -> NeurodCluster.isHealthy(again), "n2 was restored");
-            awaitFromPeer(cluster, cluster.node(0), "/cache/b");
+            assertFalse(client.members().get(1).isDrained());
         }
     }
 
@@ -134,8 +141,8 @@ class MembershipSlowIT {
         return io.neurocache.raft.ByteString.utf8(text);
     }
 
-    private static void purge(RaftClient client, String key) throws IOException {
-        client.purge(EdgeRequest.Purge.Target.KEYS, List.of(name(key)), false);
+    private static Reply.Purged purge(RaftClient client, String key) throws IOException {
+        return client.purge(EdgeRequest.Purge.Target.KEYS, List.of(name(key)), false);
     }
 
     private static void awaitPut(NeurodCluster cluster, NeurodProcess node, String path) {

@@ -78,7 +78,7 @@ final class LeaseFile implements LeaseStore {
     private long checksum(ByteBuffer content) {
         CRC32C crc = new CRC32C();
         crc.update(bootId);
-        crc.update(content.array(), 0, BYTES - Long.BYTES);
+        crc.update(content.slice(0, BYTES - Long.BYTES));
         return crc.getValue();
     }
 

@@ -56,7 +56,7 @@ class LeaseTest {
 
         assertTrue(cluster.seconds() - start < 2);
         assertEquals(List.of(away), nodes(purge));
-        assertEquals(8_500, purge.pending().getFirst().leaseMillis(), 1_000);
+        assertEquals(8.5, purge.pending().getFirst().leaseMillis() / 1e3, 1);
         assertEquals(204_000, purge.pending().getFirst().staleMillis());
         cluster.run(200);
         assertFalse(cluster.isLeased(away));
