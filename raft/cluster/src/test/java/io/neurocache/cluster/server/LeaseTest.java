@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -160,6 +162,28 @@ class LeaseTest {
         assertEquals(14, awaitConfirmation(cluster.purge(), away), 1);
     }
 
+    @Test
+    void onlyTheRegistrationInTheLogGetsLeases() {
+        long applied = cluster.applied(1);
+        Reply reply =
+                cluster.ask(1, id -> new LeaseRequest.Renew(id, 1, 1_000, applied, List.of()));
+
+        assertInstanceOf(Reply.Failed.class, reply);
+    }
+
+    @Test
+    void aLeaderGrantsNoLeaseAfterItHasProposedItsEnd() {
+        LeaseTable table = new LeaseTable();
+        table.update(List.of(new LeaseHolder(5, 2, 1, 7)), 0);
+        LeaseRequest.Renew request = new LeaseRequest.Renew(1, 2, 5, 5, List.of());
+        assertTrue(table.renew(request, 5, 0));
+        List<LeaseRequest.Register> proposed = new ArrayList<>();
+        table.countDown(3_000_000, proposed::add);
+
+        assertEquals(List.of(new LeaseRequest.Register(0, 2, 5, 0, 5)), proposed);
+        assertFalse(table.renew(request, 5, 3_000_001));
+    }
+
     // ---- Restarts.
 
     @Test
@@ -173,6 +197,21 @@ class LeaseTest {
         assertTrue(cluster.applied(away) >= purge.index());
         assertFalse(cluster.isLeased(away), "so it serves no uploads");
         assertEquals(212, awaitConfirmation(cluster.purge(), away), 2);
+    }
+
+    @Test
+    void aCrashRightAfterAnAcknowledgementDoesNotForgetThePurge() {
+        Reply.Purged purge = cluster.purge();
+        for (int id = 1; id <= 3; id++) {
+            cluster.raft.crash(id);
+        }
+        for (int id = 1; id <= 3; id++) {
+            cluster.raft.restart(id);
+            cluster.run(1);
+            assertTrue(cluster.serves(id));
+            assertTrue(cluster.applied(id) >= purge.index());
+            cluster.raft.crash(id);
+        }
     }
 
     @Test
