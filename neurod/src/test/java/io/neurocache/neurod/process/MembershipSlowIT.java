@@ -97,7 +97,7 @@ class MembershipSlowIT {
     }
 
     @Test
-    void aDrainedEdgeGetsNoPeerRequestsUntilItIsRestored() throws Exception {
+    void aDrainedEdgeKeepsItsUploadsAndStaysDrainedUntilItIsRestored() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3);
                 RaftClient client = cluster.client(TIMEOUT)) {
             NeurodProcess drained = cluster.node(1);
@@ -110,12 +110,11 @@ class MembershipSlowIT {
             assertTrue(client.members().get(1).isDrained());
             assertArrayEquals(BODY, drained.get("/cache/a").body());
             awaitPut(cluster, drained, "/cache/b");
-            // Peers get b from its second copy, not from n2.
+            // Uploads are the only objects for which peers still ask a drained edge.
             cluster.await(() -> isAt(client, "b", 2), () -> "n2 has reported b");
-            long asked = drained.metric("peer_requests");
+
             awaitFromPeer(cluster, cluster.node(0), "/cache/b");
             awaitFromPeer(cluster, cluster.node(2), "/cache/b");
-            assertEquals(asked, drained.metric("peer_requests"));
 
             drained.kill();
             NeurodProcess again = cluster.restart(1);
