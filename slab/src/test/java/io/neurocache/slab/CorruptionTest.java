@@ -34,6 +34,22 @@ class CorruptionTest {
         }
     }
 
+    @Test
+    void aMarkSurvivesARestartAndIsZeroIfDamaged() throws IOException {
+        try (Slab slab = TestSlab.open(file)) {
+            assertEquals(0, slab.mark(0));
+            slab.setMark(0, 41);
+            slab.setMark(1, 42);
+        }
+        try (RandomAccessFile raw = new RandomAccessFile(file.toFile(), "rw")) {
+            flip(raw, 515);
+        }
+        try (Slab slab = TestSlab.open(file)) {
+            assertEquals(0, slab.mark(0));
+            assertEquals(42, slab.mark(1));
+        }
+    }
+
     /**
      * Corrupts a byte in memory or on disk while the slab is open: the next verification detects
      * it.

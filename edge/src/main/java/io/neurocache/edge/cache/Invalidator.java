@@ -12,36 +12,47 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Invalidation;
 import io.neurocache.edge.store.Variants;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SequencedSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes the objects that requests with unsafe methods made invalid (RFC 9111 §4.4): here at once,
  * on the other edges soon. The client does not wait for them.
  *
  * <p>Anyone may send such requests, and a purge is an entry in the cluster's log. So there is at
- * most one purge per second, and only for objects that are known to be cached.
+ * most one purge per second, and only for objects that are known to be cached. Keys wait until a
+ * purge of them is committed.
  *
  * <p>Safe from any event loop.
  */
 public final class Invalidator {
+    private static final Logger LOG = LoggerFactory.getLogger(Invalidator.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** Limits the keys of one purge if they are long. */
     private static final int MAX_CHARS = 512 << 10;
 
-    /** Keys that such requests changed and that peers may hold. Excess keys are dropped. */
-    private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
+    private static final int MAX_WAITING_BYTES = 8 << 20;
+    private static final int KEY_OVERHEAD_BYTES = 100;
 
-    private final AtomicInteger changedChars = new AtomicInteger();
-    private final AtomicBoolean isPlanned = new AtomicBoolean();
-    private volatile long lastNanos;
+    /** Keys that such requests changed and that peers may hold. Guarded by this, like the next. */
+    private final SequencedSet<String> waiting = new LinkedHashSet<>();
+
+    private int waitingBytes;
+    private boolean isOverflowing;
+
+    /** Whether a purge is scheduled or in flight. */
+    private boolean isBusy;
+
+    private long lastNanos;
+
     private final EdgeClock clock;
     private final Variants variants;
     private final Cluster cluster;
@@ -90,34 +101,61 @@ public final class Invalidator {
                 });
     }
 
-    private void purgeSoon(EventLoop loop, String key) {
-        if (changedKeys.size() < Purge.MAX_NAMES
-                && changedChars.get() < MAX_CHARS
-                && changedKeys.add(key)) {
-            changedChars.addAndGet(key.length());
+    private synchronized void purgeSoon(EventLoop loop, String key) {
+        if (waitingBytes < MAX_WAITING_BYTES) {
+            waitingBytes += waiting.add(key) ? KEY_OVERHEAD_BYTES + key.length() : 0;
+        } else if (!isOverflowing) {
+            isOverflowing = true;
+            LOG.warn(
+                    "too many invalidations wait for the cluster: other nodes keep some pages that"
+                            + " unsafe requests have changed, until they expire");
         }
-        if (isPlanned.compareAndSet(false, true)) {
-            long wait = Math.max(0, lastNanos + PAUSE_NANOS - clock.nanoTime());
-            try {
-                var _ = loop.schedule(this::purgeChanged, wait, TimeUnit.NANOSECONDS);
-            } catch (RejectedExecutionException stopped) {
-                // The edge has been closed. Peers keep their copies until these expire.
-                isPlanned.set(false);
-            }
+        plan(loop);
+    }
+
+    private void plan(EventLoop loop) {
+        if (isBusy || waiting.isEmpty()) {
+            return;
+        }
+        isBusy = true;
+        long wait = Math.max(0, lastNanos + PAUSE_NANOS - clock.nanoTime());
+        try {
+            var _ = loop.schedule(() -> purgeWaiting(loop), wait, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException stopped) {
+            // The edge has been closed. Peers keep their copies until these expire.
+            isBusy = false;
         }
     }
 
-    private void purgeChanged() {
+    private void purgeWaiting(EventLoop loop) {
+        List<String> keys = takeWaiting();
+        cluster.purge(
+                new Purge(Purge.Target.KEYS, keys, false), outcome -> purged(loop, keys, outcome));
+    }
+
+    private synchronized List<String> takeWaiting() {
         lastNanos = clock.nanoTime();
-        isPlanned.set(false);
-        List<String> keys = changedKeys.stream().limit(Purge.MAX_NAMES).toList();
-        for (String key : keys) {
-            if (changedKeys.remove(key)) {
-                changedChars.addAndGet(-key.length());
+        List<String> keys = new ArrayList<>();
+        int before = waitingBytes;
+        while (!waiting.isEmpty()
+                && keys.size() < Purge.MAX_NAMES
+                && before - waitingBytes < MAX_CHARS) {
+            keys.add(waiting.removeFirst());
+            waitingBytes -= KEY_OVERHEAD_BYTES + keys.getLast().length();
+        }
+        isOverflowing &= !waiting.isEmpty();
+        return keys;
+    }
+
+    private synchronized void purged(EventLoop loop, List<String> keys, Cluster.Outcome outcome) {
+        if (outcome instanceof Cluster.Outcome.Unknown(Cluster.Reason reason, String message)) {
+            if (reason == Cluster.Reason.REJECTED) {
+                LOG.warn("cannot invalidate {} keys on other nodes: {}", keys.size(), message);
+            } else {
+                keys.forEach(key -> purgeSoon(loop, key));
             }
         }
-        if (!keys.isEmpty()) {
-            cluster.purgeAsync(new Purge(Purge.Target.KEYS, keys, false));
-        }
+        isBusy = false;
+        plan(loop);
     }
 }

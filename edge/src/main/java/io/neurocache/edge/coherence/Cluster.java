@@ -67,9 +67,6 @@ public interface Cluster {
      */
     void findPending(long index, Consumer<Outcome> callback);
 
-    /** Submits a purge without waiting for the outcome. It may be lost. */
-    void purgeAsync(Purge purge);
-
     /** The outcome of a purge. */
     sealed interface Outcome {
         /**

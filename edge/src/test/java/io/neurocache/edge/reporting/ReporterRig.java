@@ -223,10 +223,5 @@ final class ReporterRig implements AutoCloseable {
         public void purge(Purge purge, Consumer<Outcome> answer) {
             throw new AssertionError("the reporter must not purge");
         }
-
-        @Override
-        public void purgeAsync(Purge purge) {
-            throw new AssertionError("the reporter must not purge");
-        }
     }
 }

@@ -24,7 +24,7 @@ public final class FakeCluster implements Cluster {
     private final ActivePurges activePurges = new ActivePurges(1000);
     private final ToIntBiFunction<Long, Purge> executor;
     private final LinkedBlockingQueue<Held> held = new LinkedBlockingQueue<>();
-    private final List<Purge> soon = new CopyOnWriteArrayList<>();
+    private final List<Purge> submitted = new CopyOnWriteArrayList<>();
     private final AtomicInteger leaseChecks = new AtomicInteger();
     private final AtomicReference<@Nullable Runnable> beforeLeaseCheck = new AtomicReference<>();
     private volatile boolean leased = true;
@@ -120,12 +120,13 @@ public final class FakeCluster implements Cluster {
         return execute(purge.purge());
     }
 
-    public void rejectPurges(Outcome outcome) {
+    public void rejectPurges(@Nullable Outcome outcome) {
         refusal = outcome;
     }
 
-    public List<Purge> soon() {
-        return soon;
+    /** Returns the purges that the edge has submitted. */
+    public List<Purge> submitted() {
+        return submitted;
     }
 
     // ---- For the edge.
@@ -167,6 +168,7 @@ public final class FakeCluster implements Cluster {
 
     @Override
     public void purge(Purge purge, Consumer<Outcome> answer) {
+        submitted.add(purge);
         Outcome refused = refusal;
         if (refused != null) {
             answer.accept(refused);
@@ -188,10 +190,5 @@ public final class FakeCluster implements Cluster {
     private Outcome outcome(Outcome.Done done) {
         List<PendingNode> nodes = pending;
         return nodes.isEmpty() ? done : new Outcome.Pending(done.index(), done.isFound(), nodes);
-    }
-
-    @Override
-    public void purgeAsync(Purge purge) {
-        soon.add(purge);
     }
 }

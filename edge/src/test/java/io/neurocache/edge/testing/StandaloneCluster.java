@@ -82,9 +82,4 @@ public final class StandaloneCluster implements Cluster {
     public void findPending(long asked, Consumer<Outcome> callback) {
         callback.accept(new Outcome.Done(asked, false));
     }
-
-    @Override
-    public void purgeAsync(Purge purge) {
-        apply(purge);
-    }
 }

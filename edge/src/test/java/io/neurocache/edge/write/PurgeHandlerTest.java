@@ -436,7 +436,7 @@ class PurgeHandlerTest {
             rig.send("POST", "/page", "x");
 
             String key = "http://127.0.0.1:" + rig.port() + "/page";
-            List<Purge> soon = rig.cluster().soon();
+            List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
             assertEquals(List.of(Purge.key(key)), soon);
             assertEquals("v003", rig.get("/page").body());
@@ -450,13 +450,13 @@ class PurgeHandlerTest {
             for (int i = 0; i < 50; i++) {
                 rig.send("POST", "/never-cached/" + i, "x");
             }
-            assertEquals(List.of(), rig.cluster().soon());
+            assertEquals(List.of(), rig.cluster().submitted());
 
             for (int i = 0; i < 50; i++) {
                 rig.get("/page/" + i);
                 rig.send("POST", "/page/" + i, "x");
             }
-            List<Purge> soon = rig.cluster().soon();
+            List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(
                     () -> soon.stream().mapToInt(purge -> purge.names().size()).sum() == 50,
                     soon::toString);

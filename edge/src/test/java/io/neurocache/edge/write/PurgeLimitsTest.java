@@ -180,6 +180,23 @@ class PurgeLimitsTest {
         assertEquals("upload", rig.get(PATH).body());
     }
 
+    @Test
+    void invalidationsWaitForALeaderAndNoneIsLost() throws IOException {
+        rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(Cluster.Reason.NO_LEADER, ""));
+        for (int i = 0; i < 1100; i++) {
+            rig.get("/page/" + i);
+            rig.send("POST", "/page/" + i, "x");
+        }
+        rig.pass(Duration.ofSeconds(30));
+        rig.cluster().rejectPurges(null);
+        List<Purge> submitted = rig.cluster().submitted();
+        submitted.clear();
+        rig.pass(Duration.ofSeconds(30));
+
+        assertEquals(
+                List.of(1000, 100), submitted.stream().map(each -> each.names().size()).toList());
+    }
+
     /** A staged upload that a purge may cover holds up the sweep. */
     @Test
     void publishersWaitWhileTheTableWaitsForASweep() throws Exception {

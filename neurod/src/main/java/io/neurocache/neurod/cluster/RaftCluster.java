@@ -16,12 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cluster as the edge sees it: its lease, the active purges, and a way to purge. {@link
@@ -31,19 +28,14 @@ import org.slf4j.LoggerFactory;
  * on Raft's event loop.
  */
 public final class RaftCluster implements Cluster {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftCluster.class);
 
     /** Entries for tags, prefixes and soft-purged keys. They take about 12 MB. */
     public static final int MAX_TRACKED_NAMES = 131_072;
-
-    /** Maximum number of asynchronous purges in flight; further ones are dropped. */
-    private static final int MAX_ASYNC_PURGES = 256;
 
     private final ClusterAccess access;
     private final LongSupplier nanoClock;
 
     private final ActivePurges activePurges;
-    private final AtomicInteger asyncPurges = new AtomicInteger();
     private final CountDownLatch firstLease = new CountDownLatch(1);
 
     private volatile Lease lease;
@@ -179,16 +171,6 @@ public final class RaftCluster implements Cluster {
             case TAGS -> EdgeRequest.Purge.Target.TAGS;
             case ALL -> EdgeRequest.Purge.Target.ALL;
         };
-    }
-
-    @Override
-    public void purgeAsync(Purge purge) {
-        if (asyncPurges.incrementAndGet() > MAX_ASYNC_PURGES) {
-            asyncPurges.decrementAndGet();
-            LOG.debug("too many purges in flight, dropped {}", purge);
-            return;
-        }
-        purge(purge, _ -> asyncPurges.decrementAndGet());
     }
 
     // ---- Called by CacheUpdates.

@@ -104,15 +104,4 @@ class RaftClusterTest {
         assertEquals(Reason.REJECTED, reason(outcomes.getFirst()));
         assertEquals(List.of(), requests);
     }
-
-    @Test
-    void limitsAsynchronousPurges() {
-        for (int i = 0; i < 1000; i++) {
-            cluster.purgeAsync(Purge.key("k" + i));
-        }
-        assertEquals(256, inFlight.size());
-        inFlight.removeFirst().accept(new Reply.Purged(1, false, List.of()));
-        cluster.purgeAsync(Purge.key("again"));
-        assertEquals(256, inFlight.size());
-    }
 }
