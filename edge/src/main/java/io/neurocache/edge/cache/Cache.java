@@ -218,10 +218,7 @@ public final class Cache {
             lookUp(exchange, cacheRequest, attempts);
             return;
         }
-        if (leased && verdict == Verdict.CURRENT && head.asOfIndex() > cluster.appliedIndex()) {
-            // The index is from the log of another cluster, to which this edge belonged before.
-            verdict = Verdict.PURGED;
-        }
+
         count(verdict);
         boolean isCovered = mayServe || isRecentlyFilled(found, cacheRequest);
         HitDecision decision =

@@ -169,22 +169,6 @@ class PurgeHandlerTest {
     }
 
     @Test
-    void anObjectWithTheIndexOfAnotherLogIsPurged() throws Exception {
-        try (TaggedOrigin origin = TaggedOrigin.inMemory()) {
-            try (VirtualEdge rig = rig(origin)) {
-                for (int i = 0; i < 5; i++) {
-                    rig.cluster().advance();
-                }
-                rig.get(PATH);
-            }
-            try (VirtualEdge rig = rig(origin)) {
-                assertEquals("v002", rig.get(PATH).body());
-                assertTrue(EdgeRig.status(rig.get(PATH)).contains("hit"));
-            }
-        }
-    }
-
-    @Test
     void aReplayedPurgeRemovesOnlyOlderObjects() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.EdgeRequest.Purge.Target;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,7 +32,10 @@ public final class PurgeHistory {
 
     private static final int FLAG_BYTES = 2;
     private static final ByteString PREFIX = ByteString.wrap(new byte[1]);
-    private static final EdgeRequest.Purge.Target[] TARGETS = EdgeRequest.Purge.Target.values();
+
+    /** By their code in the table. */
+    private static final List<Target> TARGETS =
+            List.of(Target.KEYS, Target.PREFIX, Target.TAGS, Target.ALL);
 
     private final KvTable table;
     private final long maxBytes;
@@ -98,7 +102,7 @@ public final class PurgeHistory {
     }
 
     private static long cost(KvEntry cell) {
-        return OVERHEAD_BYTES + cell.value().length();
+        return (long) OVERHEAD_BYTES + cell.value().length();
     }
 
     /** Starts from the purges that are in the table, and the index of the last dropped one. */
@@ -126,7 +130,7 @@ public final class PurgeHistory {
             length += name.length() + 1;
         }
         ByteBuffer value = ByteBuffer.allocate(length);
-        value.put((byte) purge.target().ordinal()).put((byte) (purge.isSoft() ? 1 : 0));
+        value.put((byte) TARGETS.indexOf(purge.target())).put((byte) (purge.isSoft() ? 1 : 0));
         purge.names().forEach(name -> value.put(name.buffer()).put((byte) '\n'));
         return new KvEntry(key(entry.index()), ByteString.wrap(value.array()), entry.index());
     }
@@ -139,7 +143,7 @@ public final class PurgeHistory {
                 cell.index(),
                 new EdgeRequest.Purge(
                         0,
-                        TARGETS[value[0]],
+                        TARGETS.get(value[0]),
                         names.lines().map(ByteString::utf8).toList(),
                         value[1] == 1));
     }
