@@ -26,16 +26,20 @@ class Http2HostileOriginIT {
     private static final int CANCEL = 8;
     private static final String[] OK = {":status", "200"};
 
-    private final OriginRig rig =
-            OriginRig.with(
-                    OriginOptions.defaults()
-                            .withHealth(
-                                    new OriginOptions.Health(
-                                            Duration.ofMillis(1),
-                                            Duration.ofMillis(1),
-                                            Duration.ofMinutes(1),
-                                            Duration.ofMinutes(1),
-                                            Duration.ofMillis(200))));
+    private OriginRig rig = pingingAfter(Duration.ofMinutes(1));
+
+    /** The origin has as long again to answer. */
+    private static OriginRig pingingAfter(Duration silence) {
+        return OriginRig.with(
+                OriginOptions.defaults()
+                        .withHealth(
+                                new OriginOptions.Health(
+                                        Duration.ofMillis(1),
+                                        Duration.ofMillis(1),
+                                        Duration.ofMinutes(1),
+                                        Duration.ofMinutes(1),
+                                        silence)));
+    }
 
     @AfterEach
     void releasesAllBuffers() {
@@ -115,8 +119,10 @@ class Http2HostileOriginIT {
                         (client, stream) -> {
                             byte[] part = Http2Frames.block("x", "y".repeat(16_000));
                             client.send(Http2Frames.HEADERS, 0, stream, Http2Frames.block(OK));
-                            for (int i = 0; i < 5; i++) {
-                                client.send(Http2Frames.CONTINUATION, i == 4 ? 4 : 0, stream, part);
+                            int last = OriginOptions.defaults().limits().maxHeadBytes() / 16_000;
+                            for (int i = 0; i <= last; i++) {
+                                client.send(
+                                        Http2Frames.CONTINUATION, i == last ? 4 : 0, stream, part);
                             }
                         }),
                 bad(
@@ -224,6 +230,8 @@ class Http2HostileOriginIT {
 
     @Test
     void anOriginThatAcceptsNoBodyTimesOut() {
+        rig.close();
+        rig = pingingAfter(Duration.ofSeconds(1));
         try (FakeOrigin origin =
                 FakeOrigin.start(with -> {
                     Http2Frames client = Http2Frames.accept(with.socket());
@@ -233,7 +241,7 @@ class Http2HostileOriginIT {
                         client.send(Http2Frames.PING, 1, 0, new byte[8]);
                     }
                 })) {
-            OriginGroup group = group(origin, Duration.ofMillis(500));
+            OriginGroup group = group(origin, Duration.ofMillis(2500));
             RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), 5);
             assertEquals(Kind.TIMEOUT, call.sendAll("12345").await().kind());
         }
@@ -241,6 +249,8 @@ class Http2HostileOriginIT {
 
     @Test
     void aConnectionThatDoesNotAnswerPingIsClosed() {
+        rig.close();
+        rig = pingingAfter(Duration.ofMillis(200));
         try (FakeOrigin origin =
                 FakeOrigin.start(with -> {
                     Http2Frames.accept(with.socket());
