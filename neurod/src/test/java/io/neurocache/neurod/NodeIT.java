@@ -44,6 +44,7 @@ class NodeIT {
                     "event journal",
                     "edge",
                     "raft",
+                    "lease",
                     "certificate manager",
                     "prediction",
                     "metrics",
@@ -137,8 +138,8 @@ class NodeIT {
         DAMAGED_SLAB(1, "cannot open the slab: "),
         DAMAGED_RAFT_DATA(2, "cannot open the Raft data: "),
         RAFT_PORT_IN_USE(2, "cannot listen on 127.0.0.1:"),
-        DAMAGED_ACCESS_RECORD(4, "cannot open the access record: "),
-        EDGE_PORT_IN_USE(5, "cannot listen on 127.0.0.1:");
+        DAMAGED_ACCESS_RECORD(5, "cannot open the access record: "),
+        EDGE_PORT_IN_USE(6, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;
