@@ -59,6 +59,7 @@ class PlacementSlowIT {
                 client,
                 "{g/0=[1, 2, 3], g/1=[1, 2, 3], g/2=[1, 2, 3], g/3=[1, 2, 3], h0=[1], h1=[2]}");
         CacheEntry put = entries(client).getLast();
+        assertEquals(2, put.edges().length);
         assertEquals(4, put.object().size());
         byte[] hash = MessageDigest.getInstance("SHA-256").digest("mine".getBytes(UTF_8));
         assertEquals(
@@ -92,12 +93,12 @@ class PlacementSlowIT {
         }
         awaitEdges(cluster, client, "{g/0=[1, 2, 3], h0=[1], h1=[2]}");
         cluster.restart(0).awaitReady();
-        awaitEdges(cluster, client, "{g/0=[2, 3], h1=[2]}");
+        awaitEdges(cluster, client, "{g/0=[2, 3], h0=[], h1=[2]}");
         // Another node restarts with its cache, and its catalog entries remain.
         cluster.node(1).kill();
         cluster.restart(1).awaitReady();
         put(cluster, 1, "h2");
-        awaitEdges(cluster, client, "{g/0=[2, 3], h1=[2], h2=[2]}");
+        awaitEdges(cluster, client, "{g/0=[2, 3], h0=[], h1=[2], h2=[2]}");
     }
 
     private static void put(NeurodCluster cluster, int node, String key) throws Exception {
@@ -114,7 +115,12 @@ class PlacementSlowIT {
     private static String edges(RaftClient client) {
         Map<String, String> edges = new TreeMap<>();
         for (CacheEntry entry : entriesOrNone(client)) {
-            edges.put(new String(entry.key().array(), UTF_8), Arrays.toString(entry.edges()));
+            String key = new String(entry.key().array(), UTF_8);
+            // Any edge may have the second copy of an upload, so only the first one is compared.
+            int first = key.equals("h0") ? 1 : 2;
+            CacheEntry shown =
+                    key.startsWith("h") ? entry.restrictedTo(edge -> edge == first) : entry;
+            edges.put(key, Arrays.toString(shown.edges()));
         }
         return edges.toString();
     }
