@@ -316,7 +316,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     public void activate(Routes next) {
         // First, so that no page of a new route finds its browser trusted.
         accessControl.replaceRoutes(next);
-        routes.set(keyRules.remember(traffic.register(next)));
+        routes.set(next.equals(Routes.PENDING) ? next : keyRules.remember(traffic.register(next)));
     }
 
     /** Ignored before the edge serves. */

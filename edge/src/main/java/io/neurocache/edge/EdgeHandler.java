@@ -122,6 +122,9 @@ final class EdgeHandler implements ExchangeHandler {
         UrlPath path = UrlPath.of(request.target());
         if (isKeptFromDashboard(request, path.literal())) {
             operate(exchange);
+        } else if (routes.get().equals(Routes.PENDING) && !isOperation(request, path.literal())) {
+            responses.text(
+                    exchange, 503, "This node does not have the configuration of its cluster yet.");
         } else if (!isReserved(path.literal()) || isPageForPeer(request)) {
             handleOpenPage(exchange, path);
         } else if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
@@ -155,6 +158,16 @@ final class EdgeHandler implements ExchangeHandler {
                         && "same-origin".equals(fields.first("Sec-Fetch-Site"));
         boolean isObject = request.isRead() && request.target().startsWith(CacheRequest.CACHE_PATH);
         return (isObject || !isReserved(path)) && !isData && !fields.contains(PeerRequestInfo.NAME);
+    }
+
+    /**
+     * Returns whether a request needs no routes. A purge does, as they decide the keys of a URL.
+     */
+    private static boolean isOperation(RequestHead request, String path) {
+        return isReserved(path)
+                && !isPageForPeer(request)
+                && !path.equals("purge")
+                && !request.target().startsWith(CacheRequest.CACHE_PATH);
     }
 
     private void operate(Exchange exchange) {

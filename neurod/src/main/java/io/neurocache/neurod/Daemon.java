@@ -9,6 +9,7 @@ import io.neurocache.edge.tls.AtomicFiles;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
@@ -37,19 +38,21 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * open the data directory -> token -> certificate -> {@link Node#start} -> ready
+ *   the log changes the cluster's origins.yaml or certificates
+ *                use them. A new node opens its sites only after that, at its first lease
  *   SIGHUP, or POST /admin/reload
  *                reload origins.yaml, the certificate, and the Raft port's secret and certificate;
  *                all or nothing
  *   every hour   renew development certificates that expire soon, read certificate files again
- *   every 10 s   release unused heap, save what eviction has learned, use certificates that arrived
+ *   every 10 s   release unused heap, save what eviction has learned
  *   SIGTERM      /health returns 503 -> wait drain-delay -> stop accepting -> finish requests in
  *                flight, at most 30 s -> {@link Node#close} -> exit 0
  *                during startup: exit 0 immediately; the next start recovers as after a crash
  *   Raft fails   the same shutdown without drain-delay -> exit 1
  * </pre>
  *
- * <p>The edge does not need a Raft leader to serve hits, so it serves before one is elected and
- * after one is lost. If Raft itself fails, usually because of its disk, the process exits: further
+ * <p>The edge does not need a Raft leader to serve hits, so it serves after one is lost, also after
+ * a restart. If Raft itself fails, usually because of its disk, the process exits: further
  * responses could be wrong, and a supervisor can restart it.
  *
  * <p>{@link #run} belongs to the main thread. {@link #requestReload} and {@link #requestStop} may
@@ -64,17 +67,26 @@ public final class Daemon {
     private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
     private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(10);
 
-    /** How soon a new origins.yaml and new tokens of the cluster are noticed. */
-    private static final Duration CONFIG_PERIOD = Duration.ofSeconds(1);
-
     private final Settings settings;
     private final Starter starter;
     private final Clock clock;
     private final SecureRandom random;
 
     /** Holds at most one request of each kind, since a pending one covers later ones. */
-    private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(2);
+    private final BlockingQueue<Request> requests =
+            new ArrayBlockingQueue<>(Request.values().length);
 
+    /** The last seen origins.yaml of the cluster, which replaces the files of this node. */
+    private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
+
+    /** The number of the version in use; that of {@link #shared} unless this node cannot use it. */
+    private long activeVersion;
+
+    /** Whether the last change in the log has been looked at, with all certificates. */
+    private boolean hasFollowed;
+
+    private boolean isCaughtUp;
+    private boolean isOpen;
     private volatile @Nullable String failure;
     private volatile boolean hasStarted;
 
@@ -100,6 +112,7 @@ public final class Daemon {
 
     private enum Request {
         RELOAD,
+        UPDATE,
         STOP
     }
 
@@ -153,9 +166,13 @@ public final class Daemon {
             AccessToken token = TokenFile.ensure(data.token(), random);
             ServerCertificates certificates = startCertificates();
             try (Service service = start(token, certificates, data)) {
+                service.watch(() -> request(Request.UPDATE));
+                ActiveConfig active =
+                        update(service, new ActiveConfig(settings.origins(), certificates));
+                openIfConfigured(service, active);
                 hasStarted = true;
                 announceReady(service.address(), data);
-                serve(service, certificates);
+                serve(service, active);
                 stop(service);
             }
         }
@@ -204,6 +221,9 @@ public final class Daemon {
     private void announceReady(InetSocketAddress address, DataDirectory data) {
         String shown = new HostPort(settings.listen().host(), address.getPort()).toString();
         LOG.info("ready on http://{} and https://{}", shown, shown);
+        if (!isOpen) {
+            LOG.info("waiting for the cluster's configuration before serving sites");
+        }
         if (!settings.raftListen().isLoopback() && settings.raftSecurity().tls() == null) {
             LOG.warn(
                     "Raft listens on {} without TLS: connections are authenticated by the secret,"
@@ -215,16 +235,15 @@ public final class Daemon {
         }
     }
 
-    private void serve(Service service, ServerCertificates first) throws InterruptedException {
-        ActiveConfig active = new ActiveConfig(settings.origins(), first);
-        // Also if it is the same as before a restart: an operator may have changed the copy.
-        ClusterConfig.Version shared = ClusterConfig.Version.NONE;
+    private void serve(Service service, ActiveConfig first)
+            throws StartException, InterruptedException {
+        ActiveConfig active = first;
         HeapTrim heap = new HeapTrim();
         long renewedNanos = System.nanoTime();
         long maintainedNanos = renewedNanos;
         while (true) {
-            @Nullable Request request =
-                    requests.poll(CONFIG_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            long waitNanos = maintainedNanos + MAINTENANCE_PERIOD.toNanos() - System.nanoTime();
+            @Nullable Request request = requests.poll(waitNanos, TimeUnit.NANOSECONDS);
             if (request == Request.STOP) {
                 return;
             }
@@ -234,19 +253,15 @@ public final class Daemon {
                     heap.trimIfIdle();
                     service.checkpoint();
                 }
-                service.refreshTokens();
-                ClusterConfig.Version next = service.newClusterConfig(shared.number());
-                if (next != null) {
-                    shared = next;
-                    active = follow(service, active, next);
-                }
+                active = update(service, active);
                 if (request == Request.RELOAD || service.hasReloadRequest()) {
-                    active = reload(service, active, shared);
-                } else if (service.hasNewCertificates()
-                        || System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
+                    // A new secret may decrypt more certificates.
+                    active = followCluster(service, reload(service, active));
+                } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();
                     active = renew(service, active);
                 }
+                openIfConfigured(service, active);
             } catch (RuntimeException | Error e) {
                 // None of these tasks is a reason to stop a node that serves.
                 LOG.error("internal error in a maintenance task, the node keeps running", e);
@@ -254,29 +269,80 @@ public final class Daemon {
         }
     }
 
+    /** Puts a change in the log in force, or repeats the last attempt if that failed. */
+    private ActiveConfig update(Service service, ActiveConfig old) throws InterruptedException {
+        long change = service.pendingChange();
+        if (change == ConfigGate.NONE) {
+            return hasFollowed ? old : followCluster(service, old);
+        }
+        isCaughtUp = true;
+        try {
+            return followCluster(service, old);
+        } finally {
+            service.enforced(change);
+        }
+    }
+
+    private ActiveConfig followCluster(Service service, ActiveConfig old)
+            throws InterruptedException {
+        if (!isCaughtUp) {
+            return old;
+        }
+        ActiveConfig active = old;
+        hasFollowed = false;
+        try {
+            ClusterConfig.Version next = service.clusterConfig();
+            // Also if it is the same as before a restart: an operator may have changed the copy.
+            if (next.number() > 0 && next.number() != shared.number()) {
+                shared = next;
+                active = follow(service, old);
+            }
+            if (service.copyCertificates(active.origins())) {
+                active = renew(service, active);
+            }
+            hasFollowed = true;
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot copy the configuration and certificates of the cluster, retrying: {}",
+                    e.getMessage());
+        }
+        return active;
+    }
+
+    private void openIfConfigured(Service service, ActiveConfig active) throws StartException {
+        boolean isCurrent = hasFollowed && activeVersion == shared.number();
+        if (isOpen || !(isCurrent || service.wasConfigured())) {
+            return;
+        }
+        try {
+            service.open(active.origins(), active.certificates());
+            isOpen = true;
+        } catch (IOException e) {
+            throw BindErrors.of(settings.listen(), Option.EDGE_LISTEN, e);
+        }
+    }
+
     /** The routes and certificates that the service currently uses. */
     private record ActiveConfig(Origins origins, ServerCertificates certificates) {}
 
-    /**
-     * Reads all files again.
-     *
-     * @param shared the origins.yaml of the cluster, which replaces files of this node
-     */
-    private ActiveConfig reload(Service service, ActiveConfig old, ClusterConfig.Version shared) {
+    /** Reads all files again. */
+    private ActiveConfig reload(Service service, ActiveConfig old) throws InterruptedException {
         try {
-            Origins origins = readOrigins(old, shared);
+            Origins origins = readOrigins(old);
             PortSecurity raft = settings.raftSecurity().read();
             String rejection = settings.reject(origins);
             if (!rejection.isEmpty()) {
                 throw new IOException(rejection);
             }
-            if (!origins.listeners().equals(settings.origins().listeners())) {
+            if (service.needsRestart(origins)) {
                 LOG.warn("the public listeners have changed: restart neurod to use the new ones");
             }
+            service.copyCertificates(origins);
             ActiveConfig next =
                     replace(service, new ActiveConfig(origins, loadCertificates(origins)), raft);
+            activeVersion = shared.number();
             if (shared.number() > 0) {
-                service.reportClusterConfig(shared.number(), ignoredChanges(shared));
+                service.reportClusterConfig(shared.number(), ignoredChanges());
             }
             return next;
         } catch (ConfigException e) {
@@ -293,8 +359,7 @@ public final class Daemon {
         return old;
     }
 
-    private Origins readOrigins(ActiveConfig old, ClusterConfig.Version shared)
-            throws ConfigException {
+    private Origins readOrigins(ActiveConfig old) throws ConfigException {
         if (shared.number() > 0) {
             return settings.parseClusterOrigins(shared.text());
         }
@@ -307,12 +372,11 @@ public final class Daemon {
      * Returns which file of this node has other content than the one that all nodes use, for
      * operators who expect a reload to read it; empty if there is none.
      */
-    private String ignoredChanges(ClusterConfig.Version shared) throws IOException {
+    private String ignoredChanges() throws IOException {
         @Nullable Path own = settings.originsFile();
         boolean isOther =
                 own != null && Files.exists(own) && !Files.readString(own).equals(shared.text());
-        @Nullable Path ignored =
-                isCopyChanged(shared) ? settings.clusterOrigins() : isOther ? own : null;
+        @Nullable Path ignored = isCopyChanged() ? settings.clusterOrigins() : isOther ? own : null;
         if (ignored == null) {
             return "";
         }
@@ -324,8 +388,8 @@ public final class Daemon {
         return "it ignores the changes in " + ignored;
     }
 
-    /** Returns whether this node's copy of a version was changed. */
-    private boolean isCopyChanged(ClusterConfig.Version shared) throws IOException {
+    /** Returns whether this node's copy of the cluster's version was changed. */
+    private boolean isCopyChanged() throws IOException {
         Path copy = settings.clusterOrigins();
         String text = Files.exists(copy) ? Files.readString(copy) : "";
         return ClusterConfig.Version.parse(text).number() == shared.number()
@@ -333,23 +397,25 @@ public final class Daemon {
     }
 
     /** Uses the origins.yaml that an operator has applied to the whole cluster. */
-    private ActiveConfig follow(Service service, ActiveConfig old, ClusterConfig.Version next) {
+    private ActiveConfig follow(Service service, ActiveConfig old) throws InterruptedException {
         String problem;
         try {
-            Origins origins = settings.parseClusterOrigins(next.text());
+            Origins origins = settings.parseClusterOrigins(shared.text());
+            service.copyCertificates(origins);
             ActiveConfig active = new ActiveConfig(origins, loadCertificates(origins));
             replace(service, active, settings.raftSecurity().read());
-            if (isCopyChanged(next)) {
+            if (isCopyChanged()) {
                 LOG.warn(
                         "undoing the changes in {}: it is a copy of the file that all nodes use",
                         settings.clusterOrigins());
             }
             // Only its owner may read it: it may have passwords.
-            AtomicFiles.writeSecret(settings.clusterOrigins(), next.stored().getBytes(UTF_8));
-            boolean needsRestart = !origins.listeners().equals(settings.origins().listeners());
+            AtomicFiles.writeSecret(settings.clusterOrigins(), shared.stored().getBytes(UTF_8));
+            activeVersion = shared.number();
             service.reportClusterConfig(
-                    next.number(), needsRestart ? "restart it to change its listeners" : "");
-            LOG.info("using version {} of the cluster's origins.yaml", next.number());
+                    shared.number(),
+                    service.needsRestart(origins) ? "restart it to change its listeners" : "");
+            LOG.info("using version {} of the cluster's origins.yaml", shared.number());
             return active;
         } catch (ConfigException | IOException e) {
             problem = String.valueOf(e.getMessage());
@@ -358,7 +424,8 @@ public final class Daemon {
             problem = "internal error; see the log of this node";
             LOG.error("cannot use the cluster's origins.yaml, keeping the old one", e);
         }
-        service.reportClusterConfig(next.number(), problem);
+        service.reloadFailed(List.of(problem));
+        service.reportClusterConfig(shared.number(), problem);
         return old;
     }
 

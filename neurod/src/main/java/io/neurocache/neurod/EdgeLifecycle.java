@@ -5,11 +5,9 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.client.OriginOptions;
-import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.tls.ChallengeSource;
-import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.eviction.EvictionManager;
@@ -31,6 +29,9 @@ final class EdgeLifecycle {
 
     /** An election takes at most a second if a majority is up. */
     private static final Duration LEASE_WAIT = Duration.ofSeconds(2);
+
+    /** A new node without peers needs only its own disk for a lease, and serves nothing before. */
+    private static final Duration FIRST_LEASE_WAIT = Duration.ofSeconds(30);
 
     private EdgeLifecycle() {}
 
@@ -87,14 +88,14 @@ final class EdgeLifecycle {
     }
 
     /**
-     * If objects were recovered, waits briefly for a lease, so that the first requests can be
-     * served from the cache.
+     * Waits briefly for a lease if one is likely, so that the first requests get the latest
+     * configuration and can be served from the cache.
      */
-    static void awaitLease(Edge edge, RaftCluster cluster) {
-        if (edge.recovery().objects() == 0) {
+    static void awaitLease(Edge edge, RaftCluster cluster, Sites sites, Settings settings) {
+        if (!sites.wasConfigured() && !RaftSettings.isAlone(settings)) {
             return;
         }
-        if (!cluster.awaitLease(LEASE_WAIT)) {
+        if (!cluster.awaitLease(sites.wasConfigured() ? LEASE_WAIT : FIRST_LEASE_WAIT)) {
             LOG.info(
                     cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE)
                             ? "no lease yet: cached responses are served for stale-when-partitioned"
@@ -112,18 +113,6 @@ final class EdgeLifecycle {
                             + " until this node is back or fenced");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    static void listenForSites(
-            Edge edge,
-            List<Listener> listeners,
-            ServerCertificates certificates,
-            ChallengeSource challenges)
-            throws IOException {
-        if (!listeners.isEmpty()) {
-            List<String> bound = edge.listenForSites(listeners, certificates, challenges);
-            LOG.info("sites are served on {}", String.join(", ", bound));
         }
     }
 }

@@ -21,6 +21,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.Acme;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
@@ -48,7 +49,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A running node. {@link #start} creates its parts in order of dependency: each gets what it needs
@@ -68,7 +68,8 @@ record Node(
         RaftCluster cluster,
         EdgeMembership membership,
         CertificateManager certificateManager,
-        ClusterConfig clusterConfig,
+        Sites sites,
+        ClusterConfig sharedConfig,
         ClusterTokens tokens,
         OperatorHandler operators,
         NodeEvents events,
@@ -77,8 +78,8 @@ record Node(
         Closers parts)
         implements Service {
     /**
-     * Starts a node. If objects were recovered, waits briefly for a lease. If it throws, everything
-     * is closed again.
+     * Starts a node, except for its sites. It may wait briefly for a lease. If it throws,
+     * everything is closed again.
      *
      * @param onFailure gets the reason if Raft stops for good; called on any thread, must not block
      * @throws IOException if the edge's address cannot be bound or a file cannot be used
@@ -139,7 +140,8 @@ record Node(
             CertificateManager certificateManager =
                     new CertificateManager(raft, data.tls(), Clock.systemUTC());
             open.add("certificate manager", certificateManager::close);
-            EdgeLifecycle.awaitLease(edge, cluster);
+            Sites sites = new Sites(edge, certificateManager, data);
+            EdgeLifecycle.awaitLease(edge, cluster, sites, settings);
 
             PredictionService prediction =
                     startPrediction(settings, data, edge, requests, raft, events);
@@ -165,7 +167,7 @@ record Node(
                             data.path(),
                             data.history());
             ClusterConfig clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
-            Routes routes = settings.origins().routes();
+
             OperatorHandler operators =
                     new OperatorHandler(
                             edge,
@@ -177,7 +179,7 @@ record Node(
                             settings::parseClusterOrigins,
                             training,
                             data.path());
-            edge.listen(routes, certificates.own(), operators);
+            edge.listen(sites.routesOf(settings.origins()), certificates.own(), operators);
             edge.startReporting();
             prediction.followCluster();
 
@@ -194,6 +196,7 @@ record Node(
                             cluster,
                             membership,
                             certificateManager,
+                            sites,
                             clusterConfig,
                             tokens,
                             operators,
@@ -202,11 +205,7 @@ record Node(
                             accessLog,
                             new Closers());
             node.publish(settings.origins(), certificates.own());
-            EdgeLifecycle.listenForSites(
-                    edge, settings.origins().listeners(), certificates, certificateManager);
-            certificateManager.configure(
-                    settings.origins().acme(), raftConfig.server().security().secret());
-            operators.ready();
+
             open.moveTo(node.parts());
             return node;
         }
@@ -337,16 +336,62 @@ record Node(
     public void reload(Origins origins, ServerCertificates certificates, PortSecurity security)
             throws IOException {
         Routes routes = origins.routes();
-        edge.replace(routes, certificates);
+        sites.replace(origins, certificates, security.secret());
         cluster.setRoutes(routes);
         publish(origins, certificates.own());
         raft.replaceSecurity(security);
         accessLog.ifPresent(AccessLog::reopen);
-        certificateManager.configure(origins.acme(), security.secret());
+
         metrics.health().reloaded();
         events.reloaded(routes.all().size() + " routes, certificate and secret");
-        boolean hasNewListeners = !origins.listeners().equals(settings.origins().listeners());
-        operators.reloads().succeeded(hasNewListeners);
+        operators.reloads().succeeded(needsRestart(origins));
+    }
+
+    @Override
+    public boolean needsRestart(Origins origins) {
+        return sites.needsRestart(origins);
+    }
+
+    @Override
+    public boolean wasConfigured() {
+        return sites.wasConfigured();
+    }
+
+    @Override
+    public void open(Origins origins, ServerCertificates certificates) throws IOException {
+        sites.open(origins, certificates, raft.security().secret());
+        operators.ready(this::obstacle);
+    }
+
+    /** Returns why the node cannot serve its sites; empty if it can. */
+    private String obstacle() {
+        if (cluster.isRemoved()) {
+            return "this node was removed from the cluster";
+        }
+        return cluster.lostForNanos() > 0 && edge.routes().failsWhenPartitioned()
+                ? "the lease is lost, and all routes have when-partitioned: fail"
+                : "";
+    }
+
+    @Override
+    public void watch(Runnable listener) {
+        cluster.configGate()
+                .follow(() -> {
+                    tokens.refresh();
+                    listener.run();
+                });
+        tokens.refresh();
+        operators.reloads().watch(listener);
+    }
+
+    @Override
+    public long pendingChange() {
+        return cluster.configGate().pending();
+    }
+
+    @Override
+    public void enforced(long change) {
+        cluster.configGate().enforced(change);
     }
 
     @Override
@@ -355,8 +400,11 @@ record Node(
     }
 
     @Override
-    public boolean hasNewCertificates() {
-        return certificateManager.hasNewCertificates();
+    public boolean copyCertificates(Origins origins) throws IOException, InterruptedException {
+        Acme acme = origins.acme();
+        return acme != null
+                && cluster.configGate().isCaughtUp()
+                && certificateManager.copy(acme, raft.security().secret());
     }
 
     @Override
@@ -367,18 +415,13 @@ record Node(
     }
 
     @Override
-    public ClusterConfig.@Nullable Version newClusterConfig(long knownVersion) {
-        return clusterConfig.poll(knownVersion);
-    }
-
-    @Override
-    public void refreshTokens() {
-        tokens.refresh();
+    public ClusterConfig.Version clusterConfig() throws IOException, InterruptedException {
+        return sharedConfig.current();
     }
 
     @Override
     public void reportClusterConfig(long version, String problem) {
-        clusterConfig.report(version, problem);
+        sharedConfig.report(version, problem);
     }
 
     @Override
@@ -395,6 +438,7 @@ record Node(
 
     @Override
     public void checkpoint() {
+        sharedConfig.repeatReport();
         eviction.saveIfDue();
     }
 

@@ -2,13 +2,13 @@ package io.neurocache.neurod;
 
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The slab, edge and Raft server that the daemon runs. The daemon decides when to start, reload and
@@ -28,8 +28,35 @@ public interface Service extends AutoCloseable {
     void reload(Origins origins, ServerCertificates certificates, PortSecurity raft)
             throws IOException;
 
-    /** Returns whether certificate files have been written since the last call. */
-    boolean hasNewCertificates();
+    /** Returns whether the listeners of the sites are open, and are others than these. */
+    boolean needsRestart(Origins origins);
+
+    /** Returns whether an earlier process has had the cluster's configuration and certificates. */
+    boolean wasConfigured();
+
+    /**
+     * Starts to serve the sites, and makes {@code /health} return 200.
+     *
+     * @throws IOException if a listener cannot be bound
+     */
+    void open(Origins origins, ServerCertificates certificates) throws IOException;
+
+    /**
+     * Sets what runs when there may be a {@link #pendingChange} or a request to reload. It is
+     * called on any thread and must not block.
+     */
+    void watch(Runnable listener);
+
+    /** See {@link ConfigGate#pending}. No new lease counts until it is {@link #enforced}. */
+    long pendingChange();
+
+    /** See {@link ConfigGate#enforced}. */
+    void enforced(long change);
+
+    /**
+     * Writes the cluster's certificates for these sites to files. Returns whether one has changed.
+     */
+    boolean copyCertificates(Origins origins) throws IOException, InterruptedException;
 
     /** Returns whether an operator has requested a reload since the last call, over HTTP. */
     boolean hasReloadRequest();
@@ -42,13 +69,10 @@ public interface Service extends AutoCloseable {
     void reloadFailed(List<String> errors);
 
     /**
-     * Returns the origins.yaml that the whole cluster uses if it is not the known version, else
-     * null. Does not block.
+     * Returns the origins.yaml that the whole cluster uses, as far as this node has applied the
+     * log.
      */
-    ClusterConfig.@Nullable Version newClusterConfig(long knownVersion);
-
-    /** Uses the current access tokens of the cluster. Does not block. */
-    void refreshTokens();
+    ClusterConfig.Version clusterConfig() throws IOException, InterruptedException;
 
     /**
      * Tells operators what this node did with a version.
@@ -57,7 +81,10 @@ public interface Service extends AutoCloseable {
      */
     void reportClusterConfig(long version, String problem);
 
-    /** Saves state that speeds up the next start; called every few seconds. */
+    /**
+     * Saves state that speeds up the next start, and repeats lost reports; called every few
+     * seconds.
+     */
     void checkpoint();
 
     /** Makes {@code /health} return 503 from now on. Everything else keeps working. */

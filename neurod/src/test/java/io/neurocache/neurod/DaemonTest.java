@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Arguments;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Option;
@@ -33,7 +34,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,12 @@ final class DaemonTest {
     private String failure = "";
     private boolean failsToReload;
     private boolean hasReloadRequest;
-    private ClusterConfig.@Nullable Version clusterConfig;
+    private ClusterConfig.Version clusterConfig = ClusterConfig.Version.NONE;
+    private final List<String> steps = new ArrayList<>();
+    private boolean wasConfigured;
+    private boolean hasLeader = true;
+    private long change;
+
     private Runnable requestStop = () -> {};
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Daemon.class);
@@ -91,6 +96,7 @@ final class DaemonTest {
     private Daemon daemon() throws ConfigException {
         return daemon((_, _, _, _, onFailure) -> {
             calls.add("start");
+            change = hasLeader ? 7 : ConfigGate.NONE;
             if (!failure.isEmpty()) {
                 onFailure.accept(failure);
             }
@@ -118,7 +124,39 @@ final class DaemonTest {
         }
 
         @Override
-        public boolean hasNewCertificates() {
+        public boolean needsRestart(Origins origins) {
+            return false;
+        }
+
+        @Override
+        public boolean wasConfigured() {
+            return wasConfigured;
+        }
+
+        @Override
+        public void open(Origins origins, ServerCertificates certificates) {
+            steps.add("open " + origins.routes().list().size());
+        }
+
+        @Override
+        public void watch(Runnable listener) {
+            listener.run();
+        }
+
+        @Override
+        public long pendingChange() {
+            return change;
+        }
+
+        @Override
+        public void enforced(long index) {
+            steps.add("enforced " + index);
+            change = ConfigGate.NONE;
+        }
+
+        @Override
+        public boolean copyCertificates(Origins origins) {
+            steps.add("certificates " + origins.routes().list().size());
             return false;
         }
 
@@ -136,13 +174,9 @@ final class DaemonTest {
         }
 
         @Override
-        public ClusterConfig.@Nullable Version newClusterConfig(long knownVersion) {
-            ClusterConfig.Version next = clusterConfig;
-            return next == null || next.number() == knownVersion ? null : next;
+        public ClusterConfig.Version clusterConfig() {
+            return clusterConfig;
         }
-
-        @Override
-        public void refreshTokens() {}
 
         @Override
         public void reportClusterConfig(long version, String problem) {
@@ -190,8 +224,42 @@ final class DaemonTest {
         assertEquals(
                 "report 4 origins.yaml:1:10: origins must be a list of routes, not the number"
                         + " \"5\"",
-                calls.get(1));
+                calls.get(2));
         assertEquals(1, settings().routes().list().size());
+    }
+
+    private List<String> stepsOfARun() throws Exception {
+        steps.clear();
+        Daemon daemon = daemon();
+        daemon.requestReload();
+        daemon.requestStop();
+        daemon.run();
+        return steps;
+    }
+
+    @Test
+    void aNewNodeOpensItsSitesWithTheConfigurationAndCertificatesOfTheCluster() throws Exception {
+        clusterConfig = new ClusterConfig.Version(3, Instant.EPOCH, TWO_ROUTES);
+        assertEquals(
+                List.of("certificates 2", "certificates 2", "enforced 7", "open 2"),
+                stepsOfARun().subList(0, 4));
+    }
+
+    @Test
+    void aNewNodeOpensNoSitesWithoutALeaseOrIfItCannotUseTheConfiguration() throws Exception {
+        clusterConfig = new ClusterConfig.Version(3, Instant.EPOCH, "origins: 5");
+        assertFalse(stepsOfARun().contains("open 1"), steps::toString);
+        hasLeader = false;
+        assertFalse(stepsOfARun().contains("open 1"), steps::toString);
+    }
+
+    @Test
+    void aRestartedNodeWithoutALeaseIgnoresTheOlderConfigurationInItsLog() throws Exception {
+        clusterConfig = new ClusterConfig.Version(3, Instant.EPOCH, TWO_ROUTES);
+        wasConfigured = true;
+        hasLeader = false;
+        assertEquals("open 1", stepsOfARun().getFirst());
+        assertFalse(calls.contains("reload 2"), calls::toString);
     }
 
     @Test

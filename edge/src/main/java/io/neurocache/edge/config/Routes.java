@@ -30,6 +30,9 @@ public final class Routes {
     /** No routes: only objects from PUT requests are served. */
     public static final Routes NONE = new Routes(List.of());
 
+    /** The routes are not known yet: only the node's own pages and API are served. */
+    public static final Routes PENDING = new Routes(List.of());
+
     private final HostMap<Site> sites;
     private final List<AddressRange> trustedProxies;
     private final HostMap<RuleList> ofSites;
@@ -158,6 +161,19 @@ public final class Routes {
     /** Returns whether an address belongs to a trusted proxy. */
     public boolean trusts(InetAddress address) {
         return AddressRange.anyContains(trustedProxies, address);
+    }
+
+    /** Returns whether there are origins, and none of their routes serves without a lease. */
+    public boolean failsWhenPartitioned() {
+        List<Route> proxied =
+                all.stream()
+                        .map(Listed::route)
+                        .filter(route -> !route.origins().isEmpty())
+                        .toList();
+        return !proxied.isEmpty()
+                && proxied.stream()
+                        .allMatch(route ->
+                                route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL);
     }
 
     /** Returns whether any origin uses TLS. */

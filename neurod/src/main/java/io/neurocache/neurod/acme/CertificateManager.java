@@ -38,7 +38,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +47,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the certificates of public hosts by ACME and renews them. Every few seconds each node copies
- * new certificates from the replicated store to {@link Acme#file files}, which the daemon loads.
- * The leader also orders those that are due, one after the other. Whatever fails is logged and
- * repeated later, and the old certificate stays in use.
+ * Gets the certificates of public hosts by ACME and renews them. The daemon of each node
+ * {@linkplain #copy copies} new certificates from the replicated store to {@link Acme#file files},
+ * and loads them. The leader looks every few seconds which are due, and orders them one after the
+ * other. Whatever fails is logged and repeated later, and the old certificate stays in use.
  *
  * <p>Safe from any thread. The work is done by a thread of its own, which exists only while there
  * are hosts.
@@ -81,13 +80,13 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private final Path directory;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
-    private final AtomicBoolean hasNew = new AtomicBoolean();
+
     private final LongAdder issued = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private volatile @Nullable Settings settings;
     private @Nullable ScheduledExecutorService executor;
 
-    /** The last seen certificates. Confined to the worker. */
+    /** The last seen certificates. Confined to the caller of {@link #copy}. */
     private final Map<String, Stored> seen = new HashMap<>();
 
     /** When to ask for renewal information. Confined to the worker. */
@@ -128,9 +127,20 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
-    /** Returns whether certificate files have been written since the last call. */
-    public boolean hasNewCertificates() {
-        return hasNew.getAndSet(false);
+    /**
+     * Writes the cluster's new certificates to their files. Blocks; for one thread at a time.
+     *
+     * @param secret as for {@link #configure}
+     * @return whether a file has changed
+     */
+    public boolean copy(Acme acme, @Nullable SharedSecret secret)
+            throws IOException, InterruptedException {
+        useSecret(secret);
+        boolean hasNew = false;
+        for (String host : acme.hosts()) {
+            hasNew |= copy(host, store.read(CERTIFICATE + host));
+        }
+        return hasNew;
     }
 
     /** Returns the number of certificates that this node has got from the authority. */
@@ -160,8 +170,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             return;
         }
         try {
-            SharedSecret secret = current.secret();
-            store.setSecret(secret == null ? ownSecret() : secret);
+            useSecret(current.secret());
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot use the secret for certificates, retrying: {}", e.toString());
             return;
@@ -178,6 +187,10 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
+    private void useSecret(@Nullable SharedSecret secret) throws IOException {
+        store.setSecret(secret == null ? ownSecret() : secret);
+    }
+
     /** Returns the secret of a node that is alone, and creates it at the first use. */
     private SharedSecret ownSecret() throws IOException {
         Path file = directory.resolve("acme-secret");
@@ -191,12 +204,10 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     private void check(Acme acme, String host)
             throws IOException, GeneralSecurityException, InterruptedException {
-        boolean isLeader = cluster.status().role().equals("leader");
-        String name = CERTIFICATE + host;
-        boolean isIssued = install(host, isLeader ? store.readAndRenew(name) : store.read(name));
-        if (!isLeader) {
+        if (!cluster.status().role().equals("leader")) {
             return;
         }
+        boolean isIssued = !store.readAndRenew(CERTIFICATE + host).text().isEmpty();
         Stored stored = store.readAndRenew(PLAN + host);
         RenewalPlan plan = RenewalPlan.parse(stored.text());
         String authority = acme.directory().toString();
@@ -211,11 +222,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
-    /** Copies a new certificate to its file. Returns whether there is one. */
-    private boolean install(String host, Stored stored) throws IOException {
+    private boolean copy(String host, Stored stored) throws IOException {
         if (stored.equals(seen.get(host))) {
-            return !stored.text().isEmpty();
+            return false;
         }
+        boolean isNew = false;
         if (stored.isUnreadable()) {
             LOG.warn(
                     "{}: cannot decrypt the certificate of the cluster: the nodes need the same"
@@ -229,11 +240,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                             PosixFilePermissions.fromString("rwx------")));
             if (!Files.exists(file) || !Files.readString(file).equals(stored.text())) {
                 AtomicFiles.writeSecret(file, stored.text().getBytes(US_ASCII));
-                hasNew.set(true);
+                isNew = true;
             }
         }
         seen.put(host, stored);
-        return !stored.text().isEmpty();
+        return isNew;
     }
 
     private void order(Acme acme, String host, RenewalPlan retry, boolean isRenewal)
@@ -256,7 +267,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                     acme.directory().getHost(),
                     certificate.expiresAt(),
                     next.next());
-            install(host, store.read(CERTIFICATE + host));
+
         } catch (ExecutionException | TimeoutException e) {
             reportFailure(host, retry, e);
         }

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Serves the operator endpoints: {@code /health}, {@code /metrics}, {@code /wire}, {@code /ui/} and
@@ -38,8 +38,9 @@ public final class OperatorHandler implements ExchangeHandler {
     private static final String DRAINED =
             "{\"status\":\"draining\",\"reason\":\"drained by an operator\","
                     + "\"checks\":{\"edge\":\"draining\",\"raft\":\"ok\"}}\n";
-    private static final String STARTING =
-            "{\"status\":\"starting\",\"checks\":{\"edge\":\"starting\"}}\n";
+
+    private static final String STARTING = "waiting for the configuration of the cluster";
+    private static final String DEGRADED = "degraded";
     private static final String DRAINING =
             "{\"status\":\"draining\",\"checks\":{\"edge\":\"draining\"}}\n";
 
@@ -55,7 +56,8 @@ public final class OperatorHandler implements ExchangeHandler {
     private final AdminApi admin;
     private final ReloadApi reloads;
     private final Dashboard dashboard;
-    private volatile State state = State.STARTING;
+    private volatile boolean isDraining;
+    private volatile Supplier<String> obstacle = () -> STARTING;
 
     /** Checks an origins.yaml as this node would when it loads it. */
     @FunctionalInterface
@@ -66,12 +68,6 @@ public final class OperatorHandler implements ExchangeHandler {
          * @throws ConfigException with all errors in it
          */
         void check(String text) throws ConfigException;
-    }
-
-    private enum State {
-        STARTING,
-        READY,
-        DRAINING
     }
 
     /**
@@ -116,14 +112,18 @@ public final class OperatorHandler implements ExchangeHandler {
         this.dashboard = new Dashboard(responses);
     }
 
-    /** Marks the node as started. From now on it is healthy while it knows a leader. */
-    public void ready() {
-        state = State.READY;
+    /**
+     * Marks the node as started. From now on it is healthy while it can serve its sites.
+     *
+     * @param obstacle returns why it cannot; empty if it can
+     */
+    public void ready(Supplier<String> obstacle) {
+        this.obstacle = obstacle;
     }
 
     /** Marks the node as shutting down, so that load balancers stop using it. */
     public void draining() {
-        state = State.DRAINING;
+        isDraining = true;
         reloads.stop();
     }
 
@@ -234,43 +234,52 @@ public final class OperatorHandler implements ExchangeHandler {
     }
 
     private void health(Exchange exchange) {
-        switch (state) {
-            case READY -> {
-                NodeStatus status = cluster.status();
-                if (status.leader() == HardState.NONE) {
-                    String body = degraded("no leader is known", "no leader", isReader(exchange));
-                    responses.json(exchange, 503, body);
-                } else if (edgeMembership.isDrained()) {
-                    responses.json(exchange, 503, DRAINED);
-                } else {
-                    responses.json(exchange, 200, healthy(isReader(exchange)));
-                }
-            }
-            case STARTING -> responses.json(exchange, 503, STARTING);
-            case DRAINING -> responses.json(exchange, 503, DRAINING);
+        String reason = obstacle.get();
+        if (isDraining) {
+            responses.json(exchange, 503, DRAINING);
+        } else if (!reason.isEmpty()) {
+            responses.json(
+                    exchange,
+                    503,
+                    report(reason.equals(STARTING) ? "starting" : "unavailable", reason, exchange));
+        } else if (edgeMembership.isDrained()) {
+            responses.json(exchange, 503, DRAINED);
+        } else {
+            responses.json(exchange, 200, serving(exchange));
         }
     }
 
-    /**
-     * Returns the problems, if there are any. The status stays 200, because this node still serves
-     * requests. Without permission to read, a client only gets their kinds.
-     */
-    private String healthy(boolean isReader) {
+    /** Returns the body for a node that serves requests, whatever problems it has. */
+    private String serving(Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
+        if (!hasLeader()) {
+            return report(DEGRADED, "no leader is known", exchange);
+        }
         return problems.isEmpty()
                 ? HEALTHY
-                : degraded(
-                        isReader ? problems.getFirst().message() : "see problems", "ok", isReader);
+                : report(
+                        DEGRADED,
+                        isReader(exchange) ? problems.getFirst().message() : "see problems",
+                        exchange);
     }
 
-    private String degraded(String reason, String raft, boolean isReader) {
+    private boolean hasLeader() {
+        return cluster.status().leader() != HardState.NONE;
+    }
+
+    /** Without permission to read, a client only gets the kinds of the problems. */
+    private String report(String status, String reason, Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
+        JsonFields checks =
+                new JsonFields()
+                        .text("edge", status.equals(DEGRADED) ? "ok" : status)
+                        .text("raft", hasLeader() ? "ok" : "no leader");
         JsonFields fields =
                 new JsonFields()
-                        .text("status", "degraded")
+                        .text("status", status)
                         .text("reason", reason)
-                        .object("checks", new JsonFields().text("edge", "ok").text("raft", raft));
-        if (isReader) {
+                        .object("checks", checks);
+        if (isReader(exchange)) {
             fields.objects("problems", problems.stream().map(Problem::fields).toList());
         } else {
             fields.texts("problems", problems.stream().map(Problem::kind).distinct().toList());

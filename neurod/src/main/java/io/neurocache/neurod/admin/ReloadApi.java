@@ -24,6 +24,7 @@ public final class ReloadApi {
     private List<Exchange> served = List.of();
 
     private boolean isStopping;
+    private Runnable onRequest = () -> {};
 
     ReloadApi(Responses responses) {
         this.responses = responses;
@@ -36,7 +37,13 @@ public final class ReloadApi {
             responses.text(exchange, 503, message, Fields.EMPTY);
         } else {
             waiting.add(exchange);
+            onRequest.run();
         }
+    }
+
+    /** Sets what runs when a client starts to wait. It must not block. */
+    public synchronized void watch(Runnable listener) {
+        onRequest = listener;
     }
 
     /**

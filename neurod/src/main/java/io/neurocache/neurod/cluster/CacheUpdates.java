@@ -151,6 +151,21 @@ public final class CacheUpdates implements CacheListener {
     }
 
     @Override
+    public boolean isConfigured(long index) {
+        return cluster.configGate().admits(index);
+    }
+
+    @Override
+    public void configChanged(long index) {
+        cluster.configGate().changed(index);
+    }
+
+    @Override
+    public void removed(boolean isRemoved) {
+        cluster.setRemoved(isRemoved);
+    }
+
+    @Override
     public long staleNanos() {
         return cluster.staleNanos();
     }

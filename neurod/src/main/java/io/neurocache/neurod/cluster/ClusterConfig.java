@@ -22,7 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The origins.yaml that all nodes of the cluster use, in numbered versions. It is replicated in the
@@ -34,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * neurocache/config/nodes/ID    the version that a node uses, and why it cannot use a later one
  * </pre>
  *
- * <p>{@link #poll} and {@link #report} do not block and are for one thread; the other methods block
- * and are safe from any thread.
+ * <p>{@link #report} and {@link #repeatReport} do not block and are for one thread; the other
+ * methods block and are safe from any thread.
  */
 public final class ClusterConfig {
     /** The maximum size of a file; a value may have twice as much. */
@@ -52,7 +51,7 @@ public final class ClusterConfig {
     private final int node;
     private final InstantSource clock;
     private final AtomicBoolean isReporting = new AtomicBoolean();
-    private volatile Content latest = new Content.Absent();
+
     private volatile String unreported = "";
 
     /**
@@ -102,27 +101,17 @@ public final class ClusterConfig {
     // ---- For the daemon.
 
     /**
-     * Returns the current version if it is another than the given one, else null. Sees a change at
-     * the second call after it, and repeats reports that the leader did not confirm.
-     */
-    public @Nullable Version poll(long known) {
-        cluster.readValue(ByteString.utf8(CURRENT), found -> found.ifPresent(now -> latest = now));
-        sendReport();
-        Version current = Version.of(latest);
-        return current.number() == 0 || current.number() == known ? null : current;
-    }
-
-    /**
      * Reports what this node did with a version.
      *
      * @param problem why it cannot use the version; empty if it does
      */
     public void report(long version, String problem) {
         unreported = version + " " + problem;
-        sendReport();
+        repeatReport();
     }
 
-    private void sendReport() {
+    /** Sends the last report again if the leader has not confirmed it. */
+    public void repeatReport() {
         String report = unreported;
         if (report.isEmpty() || isReporting.getAndSet(true)) {
             return;
@@ -135,6 +124,9 @@ public final class ClusterConfig {
                         unreported = "";
                     }
                     isReporting.set(false);
+                    if (reply instanceof Reply.Written) {
+                        repeatReport();
+                    }
                 });
     }
 

@@ -31,7 +31,7 @@ public final class ClusterTokens {
         this.tokens = tokens;
     }
 
-    /** Reads the tokens. Called regularly, because a snapshot may have replaced them. */
+    /** Reads the tokens. Called whenever the log or a snapshot may have changed them. */
     public void refresh() {
         cluster.readValue(TokenList.KEY, found -> found.ifPresent(this::use));
     }

@@ -38,6 +38,9 @@ public final class RaftCluster implements Cluster {
     private final ActivePurges activePurges;
     private final CountDownLatch firstLease = new CountDownLatch(1);
 
+    private final ConfigGate configGate = new ConfigGate();
+
+    private volatile boolean isRemoved;
     private volatile Lease lease;
     private volatile long staleNanos;
 
@@ -63,6 +66,20 @@ public final class RaftCluster implements Cluster {
     /** Sets for how long after a lease the routes want to serve. It counts once the log has it. */
     public void setRoutes(Routes routes) {
         staleNanos = routes.longestStaleNanos();
+    }
+
+    /** Returns what keeps the leases behind the configuration. */
+    public ConfigGate configGate() {
+        return configGate;
+    }
+
+    /** Returns whether the leader has said that this node is no member. */
+    public boolean isRemoved() {
+        return isRemoved;
+    }
+
+    void setRemoved(boolean removed) {
+        isRemoved = removed;
     }
 
     /** Waits for the first lease. Returns whether there is one. */

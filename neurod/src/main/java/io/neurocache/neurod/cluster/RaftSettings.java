@@ -50,6 +50,11 @@ public final class RaftSettings {
                 .anyMatch(each -> each.id() != settings.id() && each.role() != Nodes.Role.JOINS);
     }
 
+    /** Returns whether this node founds a cluster of its own. */
+    public static boolean isAlone(Settings settings) {
+        return initialMembers(settings).size() == 1;
+    }
+
     /** Returns the initial members; empty if this node joins an existing cluster. */
     private static List<MemberAddress> initialMembers(Settings settings) {
         int own = settings.id();

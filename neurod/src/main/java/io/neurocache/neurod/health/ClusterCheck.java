@@ -63,7 +63,7 @@ final class ClusterCheck {
                             0,
                             status.leader() == HardState.NONE
                                     ? "The Raft data is damaged or a copy. Completing it needs a"
-                                          + " leader."
+                                            + " leader."
                                     : "The Raft data is damaged or a copy. The leader is completing"
                                             + " it.",
                             "Start all voters, and check the disk. If there is still no leader,"
@@ -88,8 +88,7 @@ final class ClusterCheck {
                             Severity.ERROR,
                             "",
                             0,
-                            "This node has no data of a cluster yet. Pages are served; purges"
-                                    + " wait.",
+                            "This node has no data of a cluster yet, so it serves no sites.",
                             "If the cluster is new, start all voters in nodes.yaml. Otherwise add"
                                     + " this node: neuroctl cluster add --help"));
         } else if (status.leader() == HardState.NONE) {

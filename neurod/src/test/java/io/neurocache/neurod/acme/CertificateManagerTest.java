@@ -111,9 +111,9 @@ final class CertificateManagerTest {
         store.write("certificate/" + HOST, "a certificate");
         store.write("challenge/" + HOST, "token.key");
         try (CertificateManager manager = start(OLD)) {
-            await(manager::hasNewCertificates);
+            assertTrue(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
             assertEquals("a certificate", Files.readString(Acme.file(directory, HOST)));
-            assertFalse(manager.hasNewCertificates());
+            assertFalse(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
             manager.find(HOST, answer -> assertEquals("token.key", answer));
             manager.find("other.example.com", answer -> assertEquals("", answer));
         }

@@ -90,7 +90,7 @@ class ClusterIT {
     }
 
     @Test
-    void withoutAQuorumTheNodeIsUnhealthyAndRevalidates() throws Exception {
+    void withoutAQuorumTheNodeIsReadyButTakesNoWrites() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, NODES)) {
             NeurodProcess last = cluster.node(2);
             assertEquals(201, last.put("/cache/a", Bytes.of(1, 100)).statusCode());
@@ -100,7 +100,7 @@ class ClusterIT {
             last.await(() -> !NeurodCluster.isHealthy(last), "the node knows no leader");
             assertTrue(health(last).contains("\"reason\":\"no leader is known\""));
             last.await(() -> health(last).contains("\"no-leader"), "the problem is listed");
-            assertEquals(200, last.get("/health/live").statusCode());
+            assertEquals(200, last.get("/health").statusCode());
             // Objects without an origin cannot be revalidated by a partitioned edge.
             last.await(() -> status(last, "/cache/a") == 503, "the lease has expired");
             assertEquals(503, last.put("/cache/b", Bytes.of(2, 100)).statusCode());

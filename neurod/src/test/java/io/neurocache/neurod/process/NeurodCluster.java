@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -304,8 +306,13 @@ final class NeurodCluster implements AutoCloseable {
         return logs.toString();
     }
 
+    /** Returns whether a node is ready and knows a leader. */
     static boolean isHealthy(NeurodProcess node) {
-        return request(() -> node.get("/health").statusCode()) == 200;
+        return request(() -> {
+            HttpResponse<byte[]> health = node.get("/health");
+            return new String(health.body(), UTF_8).contains("no leader") ? 0 : health.statusCode();
+        })
+                == 200;
     }
 
     static long keys(NeurodProcess node) {

@@ -75,6 +75,7 @@ final class CacheCoordinator {
         holdersChanged(kv, nowNanos);
         if (cache != null && leaseRenewer != null) {
             leaseRenewer.restored();
+            cache.configChanged(kv.configIndex());
             cache.restored(kv.appliedIndex(), kv.purges());
             edgesChanged(kv);
         }
@@ -102,6 +103,7 @@ final class CacheCoordinator {
     void applied(KvStateMachine kv) {
         if (cache != null) {
             cache.applied(kv.appliedIndex());
+            cache.configChanged(kv.configIndex());
         }
     }
 

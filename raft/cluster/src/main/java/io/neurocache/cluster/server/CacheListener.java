@@ -46,6 +46,24 @@ public interface CacheListener {
     /** Called when the log has been applied up to this index, after the purges in it. */
     void applied(long index);
 
+    /**
+     * Called before a granted lease is used, and again until it returns true.
+     *
+     * @param index the index of the lease, which has been applied
+     * @return whether the node's configuration up to that index is in force
+     */
+    default boolean isConfigured(long index) {
+        return true;
+    }
+
+    /**
+     * Called after each applied batch, with the last index that may have changed the configuration.
+     */
+    default void configChanged(long index) {}
+
+    /** Called when the leader has said that this node is no member, or that it is one again. */
+    default void removed(boolean isRemoved) {}
+
     /** Returns for how long the cache wants to serve responses of origins after a lease. */
     long staleNanos();
 

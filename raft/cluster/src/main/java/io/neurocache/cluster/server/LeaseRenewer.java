@@ -163,7 +163,9 @@ final class LeaseRenewer {
         }
         isDue |= own == 0 && logged != index;
         logged = index;
-        while (!waiting.isEmpty() && waiting.getFirst().index() <= applied) {
+        while (!waiting.isEmpty()
+                && waiting.getFirst().index() <= applied
+                && cache.isConfigured(waiting.getFirst().index())) {
             Lease granted = waiting.removeFirst();
             if (granted.endNanos() - lease.endNanos() > 0) {
                 hold(granted, kv);
@@ -227,7 +229,7 @@ final class LeaseRenewer {
         }
         registering = null;
         if (reply instanceof Reply.Written || has(reply, ErrorCode.NOT_FOUND)) {
-            isRemoved = false;
+            setRemoved(false);
         } else {
             requests.guessLeader(node.configuration().voters());
         }
@@ -265,9 +267,14 @@ final class LeaseRenewer {
             }
             waiting.addLast(new Lease(askedNanos, askedNanos + leaseNanos, ownStaleNanos, index));
         } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
-            isRemoved = true;
+            setRemoved(true);
             isDue = true;
         }
+    }
+
+    private void setRemoved(boolean removed) {
+        isRemoved = removed;
+        cache.removed(removed);
     }
 
     private static boolean has(Reply reply, ErrorCode code) {

@@ -23,6 +23,7 @@ import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvStateMachine {
 
+    /** The nodes keep their configuration, certificates and tokens under keys with this prefix. */
+    private static final byte[] CONFIG_PREFIX = ByteString.utf8("neurocache/").array();
+
     private final KvTable table;
     private final SessionTable sessions;
     private final PurgeHistory purges;
@@ -42,6 +46,7 @@ public final class KvStateMachine {
     private final EdgeTable edges;
     private final RequestReader reader = new RequestReader();
     private long appliedIndex;
+    private long configIndex;
     private long appliedTerm;
 
     /** Creates a state machine at index 0 over an empty table, which it owns from now on. */
@@ -78,6 +83,7 @@ public final class KvStateMachine {
         this.purges = purges;
         this.edges = edges;
         this.appliedIndex = appliedIndex;
+        this.configIndex = appliedIndex;
     }
 
     /**
@@ -139,6 +145,14 @@ public final class KvStateMachine {
     /** Returns the term of the last applied entry; 0 if there was none since the snapshot. */
     public long appliedTerm() {
         return appliedTerm;
+    }
+
+    /**
+     * Returns the index of the last entry or snapshot that may have changed a key of the nodes
+     * themselves.
+     */
+    public long configIndex() {
+        return configIndex;
     }
 
     /** Returns the number of keys. */
@@ -306,6 +320,12 @@ public final class KvStateMachine {
     }
 
     private KvResult write(long index, KvRequest.KeyWrite write) {
+        ByteString key = write.key();
+        int end = key.offset() + Math.min(key.length(), CONFIG_PREFIX.length);
+        if (Arrays.equals(
+                key.backing(), key.offset(), end, CONFIG_PREFIX, 0, CONFIG_PREFIX.length)) {
+            configIndex = index;
+        }
         return switch (write) {
             case KvRequest.Put put -> set(put.key(), put.value(), index);
             case KvRequest.Del del ->
@@ -388,6 +408,7 @@ public final class KvStateMachine {
             SnapshotMeta meta =
                     new SnapshotReader(table, sessions, purges, catalog, edges).read(in);
             appliedIndex = meta.lastIncludedIndex();
+            configIndex = appliedIndex;
             catalog.setMembers(meta.configuration());
             restored = true;
             return meta;

@@ -29,6 +29,8 @@ class DistanceTest {
     }
 
     private static void start(ServerLife life) {
+        // The edges do not change their routes.
+        life.edges().stopClients();
         life.hosts().forEach(SimHost::start);
         life.await("some edges get no lease", 30, () -> isEveryEdgeLeased(life));
     }
@@ -37,6 +39,14 @@ class DistanceTest {
         return life.hosts().stream()
                 .filter(SimHost::isUp)
                 .allMatch(host -> life.edges().isLeasedBefore(host.id(), Long.MAX_VALUE));
+    }
+
+    private static void keepLeases(ServerLife life, int seconds) {
+        long end = life.world().nowNanos() + seconds * World.SECOND;
+        while (life.world().nowNanos() < end) {
+            life.world().step();
+            assertTrue(isEveryEdgeLeased(life), life::describe);
+        }
     }
 
     private static Duration timeout(ServerLife life, int id) {
@@ -85,18 +95,17 @@ class DistanceTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void twoDistantVotersKeepTheirLeaderInSpiteOfLoss(long seed) {
+    void distantVotersKeepTheirLeasesDuringAnElectionAndTheirLeaderInSpiteOfLoss(long seed) {
         try (ServerLife life = life(seed)) {
             spread(life);
             start(life);
-            life.host(1).kill();
-            life.await("there is no leader", 30, () -> life.leader() != 0);
-            life.runFor(1);
+            life.host(life.leader()).kill();
+            keepLeases(life, 15);
             int leader = life.leader();
             long term = life.member(leader).currentTerm();
 
             life.network().weather(200, 10);
-            life.runFor(60);
+            keepLeases(life, 60);
             assertEquals(leader, life.leader());
             assertEquals(term, life.member(leader).currentTerm());
         }

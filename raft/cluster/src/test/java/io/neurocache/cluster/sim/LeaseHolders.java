@@ -23,11 +23,17 @@ final class LeaseHolders implements Edges {
     private final ServerLife life;
     private final SimRandom random;
     private boolean isCalm;
+    private boolean isConfigured = true;
     private final Map<Integer, Holder> holders = new HashMap<>();
 
     LeaseHolders(ServerLife life) {
         this.life = life;
         this.random = SimRandom.of(life.plan().seed(), STREAM);
+    }
+
+    /** Sets whether the edges have put the configuration in force. */
+    void setConfigured(boolean configured) {
+        isConfigured = configured;
     }
 
     @Override
@@ -107,6 +113,11 @@ final class LeaseHolders implements Edges {
                 staleNanos = anyStaleNanos();
             }
             return staleNanos;
+        }
+
+        @Override
+        public boolean isConfigured(long index) {
+            return isConfigured;
         }
 
         @Override

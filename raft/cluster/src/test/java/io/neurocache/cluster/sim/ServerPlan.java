@@ -137,6 +137,11 @@ record ServerPlan(
                 0);
     }
 
+    /** Returns whether this is a {@link #calm} plan. */
+    boolean isCalm() {
+        return troubleMillis == 0;
+    }
+
     private static RaftConfig small(RaftConfig limits, SimRandom random) {
         return new RaftConfig(
                 limits.electionTimeoutTicks(),

@@ -223,7 +223,7 @@ public final class SimHost implements ClusterListener {
                                 .toList();
         // Each process may have another nodes.yaml. Short leases end within a run.
         Duration lease =
-                random.chance(tuning().longLeasePermille())
+                plan.isCalm() || random.chance(tuning().longLeasePermille())
                         ? ClusterServerConfig.LEASE
                         : Duration.ofMillis(
                                 random.between(tuning().leaseMillis(), 2 * tuning().leaseMillis()));

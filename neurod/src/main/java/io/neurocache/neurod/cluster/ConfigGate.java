@@ -1,0 +1,74 @@
+package io.neurocache.neurod.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the daemon when the log has changed the cluster's configuration or certificates, and holds
+ * back leases until the daemon has put that change in force.
+ *
+ * <p>Changes count only from the first lease on. Until then the applied log may be empty, or older
+ * than the files that an earlier process has written.
+ *
+ * <p>The package-private methods are called on Raft's event loop, the others on the daemon's
+ * thread.
+ */
+public final class ConfigGate {
+    /** Stands for no change. */
+    public static final long NONE = -1;
+
+    private volatile @Nullable Runnable follower;
+    private volatile boolean isCaughtUp;
+    private volatile long changedIndex;
+    private volatile long enforcedIndex = NONE;
+
+    ConfigGate() {}
+
+    /**
+     * Starts to hold back leases.
+     *
+     * @param onChange runs when there may be a {@link #pending} change; must not block
+     */
+    public void follow(Runnable onChange) {
+        follower = onChange;
+    }
+
+    /** Returns whether the applied log has reached the first lease of this process. */
+    public boolean isCaughtUp() {
+        return isCaughtUp;
+    }
+
+    /** Returns the index of the last change if it is not in force yet, else {@link #NONE}. */
+    public long pending() {
+        // In this order, so that the change is not one from before the first lease.
+        return isCaughtUp && changedIndex > enforcedIndex ? changedIndex : NONE;
+    }
+
+    /** Records that the changes up to an index are in force, or cannot be used on this node. */
+    public void enforced(long index) {
+        enforcedIndex = index;
+    }
+
+    /** Called with the last applied index that may have changed something. */
+    void changed(long index) {
+        if (index != changedIndex) {
+            changedIndex = index;
+            notifyFollower();
+        }
+    }
+
+    /** Returns whether a lease counts, whose index has been applied. */
+    boolean admits(long index) {
+        if (!isCaughtUp) {
+            isCaughtUp = true;
+            notifyFollower();
+        }
+        return follower == null || enforcedIndex >= Math.min(index, changedIndex);
+    }
+
+    private void notifyFollower() {
+        Runnable onChange = follower;
+        if (onChange != null) {
+            onChange.run();
+        }
+    }
+}

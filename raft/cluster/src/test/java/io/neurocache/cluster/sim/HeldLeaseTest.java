@@ -1,0 +1,28 @@
+package io.neurocache.cluster.sim;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+@ExtendWith(QuietLogs.class)
+class HeldLeaseTest {
+    @Test
+    void aLeaseCountsOnlyOnceTheConfigurationIsInForce(@TempDir Path directory) {
+        try (ServerLife life =
+                new ServerLife(ServerPlan.calm(1), directory, LeaseHolders::new, null)) {
+            LeaseHolders edges = (LeaseHolders) life.edges();
+            edges.setConfigured(false);
+            life.hosts().forEach(SimHost::start);
+            life.runFor(10);
+            assertFalse(edges.mayServeBefore(1, Long.MAX_VALUE));
+
+            edges.setConfigured(true);
+            life.runFor(1);
+            assertTrue(edges.isLeasedBefore(1, Long.MAX_VALUE));
+        }
+    }
+}
