@@ -83,7 +83,10 @@ final class LeaseRenewer {
         this.leaseNanos = leaseNanos;
         this.lease = Lease.none(nowNanos);
         LeaseStore.Saved saved = store.load();
-        if (saved != null) {
+        if (node.isRolledBack()) {
+            // It may have acknowledged later purges than this copy knows of.
+            store.save(new LeaseStore.Saved(nowNanos, 0, 0, 0));
+        } else if (saved != null) {
             // The purges that it has acknowledged must be applied again, even without a leader.
             node.recallCommitted(saved.index(), saved.term());
             lease =

@@ -25,4 +25,30 @@ class HeldLeaseTest {
             assertTrue(edges.isLeasedBefore(1, Long.MAX_VALUE));
         }
     }
+
+    @Test
+    void aCopyOfADirectoryDoesNotResumeItsLease(@TempDir Path directory) {
+        try (ServerLife life =
+                new ServerLife(ServerPlan.calm(1), directory, LeaseHolders::new, null)) {
+            life.edges().stopClients();
+            life.hosts().forEach(SimHost::start);
+            life.runFor(5);
+            life.hosts().forEach(SimHost::kill);
+            life.hosts().forEach(host -> life.network().isolate(host.id()));
+            life.hosts().forEach(SimHost::start);
+            life.runFor(5);
+            assertTrue(mayAnyServe(life));
+
+            life.hosts().forEach(SimHost::kill);
+            life.hosts().forEach(host -> host.disk().renumber());
+            life.hosts().forEach(SimHost::start);
+            life.runFor(1);
+            assertFalse(mayAnyServe(life));
+        }
+    }
+
+    private static boolean mayAnyServe(ServerLife life) {
+        return life.hosts().stream()
+                .anyMatch(host -> life.edges().mayServeBefore(host.id(), Long.MAX_VALUE));
+    }
 }
