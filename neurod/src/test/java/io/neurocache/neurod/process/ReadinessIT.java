@@ -72,11 +72,14 @@ class ReadinessIT {
             assertEquals("shared", text(get(alone, "/page")));
 
             cluster.restart(0).awaitReady();
+            alone.await(() -> alone.log().contains("using version 1"), "it has a lease again");
             // The first client has a connection to the process that was killed.
             try (RaftClient again = cluster.client(Duration.ofSeconds(60))) {
                 again.removeMember(2);
             }
-            alone.await(() -> text(get(alone, "/health")).contains("was removed"), "it is removed");
+            alone.await(
+                    () -> text(get(alone, "/health")).contains("removed from the cluster"),
+                    "it is removed");
             assertEquals(503, get(alone, "/health").statusCode());
         }
     }

@@ -61,7 +61,7 @@ public interface CacheListener {
      */
     default void configChanged(long index) {}
 
-    /** Called when the leader has said that this node is no member, or that it is one again. */
+    /** Called when the leader has said that this node is no member, and with each lease. */
     default void removed(boolean isRemoved) {}
 
     /** Returns for how long the cache wants to serve responses of origins after a lease. */

@@ -232,7 +232,7 @@ final class LeaseRenewer {
         }
         registering = null;
         if (reply instanceof Reply.Written || has(reply, ErrorCode.NOT_FOUND)) {
-            setRemoved(false);
+            isRemoved = false;
         } else {
             requests.guessLeader(node.configuration().voters());
         }
@@ -264,20 +264,17 @@ final class LeaseRenewer {
 
     private void renewed(Reply reply, long applied, long askedNanos) {
         if (reply instanceof Reply.Leased(long index)) {
+            cache.removed(false);
             found.removeIf(purge -> purge <= applied);
             if (waiting.size() == MAX_WAITING) {
                 waiting.removeFirst();
             }
             waiting.addLast(new Lease(askedNanos, askedNanos + leaseNanos, ownStaleNanos, index));
         } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
-            setRemoved(true);
+            isRemoved = true;
+            cache.removed(true);
             isDue = true;
         }
-    }
-
-    private void setRemoved(boolean removed) {
-        isRemoved = removed;
-        cache.removed(removed);
     }
 
     private static boolean has(Reply reply, ErrorCode code) {
