@@ -1,4 +1,13 @@
 package io.neurocache.edge.http;
 
 /** Marks a buffer that is a view of a file. Queuing it for a client takes no memory. */
-public interface MappedBytes {}
+public interface MappedBytes {
+    /**
+     * Charges a client for the object that this buffer keeps from being evicted, until the buffer
+     * is released. Later calls do nothing. Call it on the thread that releases the buffer.
+     *
+     * @param client its key in a budget
+     * @param onRevoked has the buffer released soon. Called on any thread; must not block
+     */
+    void pin(Object client, Runnable onRevoked);
+}

@@ -134,13 +134,13 @@ public final class MemoryBudget {
         return 2 * fields.sizeBytes() + (long) FIELD_BYTES * fields.count();
     }
 
-    /** Returns whether a buffer is a view of the slab, or a slice of one. */
-    static boolean isMapped(ByteBuf data) {
+    /** Returns the view of the slab that a buffer is, or is a slice of; null for other buffers. */
+    static @Nullable MappedBytes viewOf(ByteBuf data) {
         ByteBuf buffer = data;
         while (buffer != null && !(buffer instanceof MappedBytes)) {
             buffer = buffer.unwrap();
         }
-        return buffer != null;
+        return (MappedBytes) buffer;
     }
 
     /** Returns the event loop of all QUIC connections. */
@@ -281,6 +281,11 @@ public final class MemoryBudget {
             } else if (more < 0) {
                 release(-more);
             }
+        }
+
+        /** Returns the key of its client in a {@link Budget}. */
+        Object client() {
+            return client;
         }
 
         /** Records traffic, so that idle connections lose before this one. */

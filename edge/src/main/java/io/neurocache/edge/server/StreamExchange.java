@@ -173,7 +173,7 @@ final class StreamExchange extends BaseExchange {
             progressNanos = System.nanoTime();
         }
         pendingBytes += bytes;
-        hasUnchargedView = MemoryBudget.isMapped(data);
+        hasUnchargedView = MemoryBudget.viewOf(data) != null;
         int memory = FRAME_BYTES + (hasUnchargedView ? 0 : bytes);
         // A stream that loses is reset soon. Until then it must not have gaps.
         share.charge(memory);

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
+import io.neurocache.edge.http.MappedBytes;
 import io.neurocache.edge.server.MemoryBudget.Share;
 import java.net.InetAddress;
 import java.util.function.LongSupplier;
@@ -127,12 +128,26 @@ final class TcpGuard extends ChannelDuplexHandler {
             return 0;
         }
         var mapped = new MappedBytesCounter();
-        try {
-            buffer.forEachFlushedMessage(mapped);
-        } catch (Exception e) {
-            throw new IllegalStateException("only the counter can throw, and it does not", e);
-        }
+        forEachQueued(buffer, mapped);
         return buffer.totalPendingWriteBytes() - mapped.bytes;
+    }
+
+    private static void forEachQueued(
+            ChannelOutboundBuffer buffer, ChannelOutboundBuffer.MessageProcessor processor) {
+        try {
+            buffer.forEachFlushedMessage(processor);
+        } catch (Exception e) {
+            throw new IllegalStateException("only the processor can throw, and it does not", e);
+        }
+    }
+
+    /** A view that waits keeps its object in the slab, also after its exchange has ended. */
+    private boolean pin(Object message) {
+        MappedBytes view = message instanceof ByteBuf data ? MemoryBudget.viewOf(data) : null;
+        if (view != null) {
+            view.pin(share.client(), () -> channel.eventLoop().execute(this::reset));
+        }
+        return true;
     }
 
     private static final class MappedBytesCounter
@@ -142,7 +157,7 @@ final class TcpGuard extends ChannelDuplexHandler {
 
         @Override
         public boolean processMessage(Object message) {
-            if (message instanceof ByteBuf data && MemoryBudget.isMapped(data)) {
+            if (message instanceof ByteBuf data && MemoryBudget.viewOf(data) != null) {
                 bytes += data.readableBytes();
             }
             return ++writes < MAX_INSPECTED_WRITES;
@@ -162,6 +177,9 @@ final class TcpGuard extends ChannelDuplexHandler {
                         && pending >= pendingSeen
                         && progress == progressSeen
                         && !hasDrained;
+        if (pendingSeen > 0 && !hasDrained) {
+            forEachQueued(buffer, this::pin);
+        }
         hasDrained = false;
         if (!isStalled) {
             progressNanos = nowNanos;

@@ -19,13 +19,15 @@ public final class ObjectWriter {
     /** The length of a body that was not announced. */
     public static final long UNKNOWN_LENGTH = -1;
 
+    private final ResponseStore store;
     private final Slab slab;
     private final SlabWriter writer;
     private final byte @Nullable [] meta;
     private final long length;
 
-    ObjectWriter(Slab slab, byte[] key, byte[] meta, long length) {
-        this.slab = slab;
+    ObjectWriter(ResponseStore store, byte[] key, byte[] meta, long length) {
+        this.store = store;
+        this.slab = store.slab();
         this.meta = meta;
         this.length = length;
         this.writer =
@@ -34,8 +36,9 @@ public final class ObjectWriter {
                         : slab.writer(key, meta, length);
     }
 
-    ObjectWriter(Slab slab, byte[] key, long expectedLength) {
-        this.slab = slab;
+    ObjectWriter(ResponseStore store, byte[] key, long expectedLength) {
+        this.store = store;
+        this.slab = store.slab();
         this.meta = null;
         this.length = UNKNOWN_LENGTH;
         this.writer = slab.writer(key, expectedLength);
@@ -123,6 +126,8 @@ public final class ObjectWriter {
      * object alive.
      */
     public ByteBuf read(long position, int maxBytes) {
-        return SlabBuffer.of(slab, writer.handle(), writer.buffer(position, maxBytes));
+        ByteBuffer window = writer.buffer(position, maxBytes);
+        slab.retain(writer.handle());
+        return new SlabBuffer(store, writer.handle(), written(), window);
     }
 }

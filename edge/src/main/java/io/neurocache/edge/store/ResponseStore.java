@@ -206,14 +206,16 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Returns bytes of an object as a buffer that keeps the object alive until it is released. */
     public ByteBuf buffer(long handle, long offset, int length) {
-        return length == 0
-                ? Unpooled.EMPTY_BUFFER
-                : SlabBuffer.of(slab, handle, slab.buffer(offset, length));
+        if (length == 0) {
+            return Unpooled.EMPTY_BUFFER;
+        }
+        slab.retain(handle);
+        return lastBuffer(handle, offset, length);
     }
 
     /** Returns at least one byte as a buffer that takes over the caller's reference. */
     public ByteBuf lastBuffer(long handle, long offset, int length) {
-        return SlabBuffer.owning(slab, handle, slab.buffer(offset, length));
+        return new SlabBuffer(this, handle, slab.bodyLength(handle), slab.buffer(offset, length));
     }
 
     /** Returns the field lines of a stored response as a buffer on the slab. */
@@ -228,7 +230,7 @@ public final class ResponseStore implements AutoCloseable {
      * @param length of the body in bytes, or {@link ObjectWriter#UNKNOWN_LENGTH}
      */
     public ObjectWriter writer(byte[] key, byte[] meta, long length) {
-        return new ObjectWriter(slab, key, meta, length);
+        return new ObjectWriter(this, key, meta, length);
     }
 
     /**
@@ -237,7 +239,7 @@ public final class ResponseStore implements AutoCloseable {
      * @param expectedLength of the body in bytes, a hint; or {@link ObjectWriter#UNKNOWN_LENGTH}
      */
     public ObjectWriter headlessWriter(byte[] key, long expectedLength) {
-        return new ObjectWriter(slab, key, expectedLength);
+        return new ObjectWriter(this, key, expectedLength);
     }
 
     /** Returns whether an object of this size can be stored. */

@@ -3,8 +3,8 @@ package io.neurocache.edge.store;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import io.neurocache.edge.http.MappedBytes;
-import io.neurocache.slab.Slab;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bytes of a cached object as a buffer for the network: a view of the mapped file, without a copy.
@@ -14,28 +14,31 @@ import java.nio.ByteBuffer;
  * <p>Must not be written to, because a published object never changes.
  */
 final class SlabBuffer extends UnpooledDirectByteBuf implements MappedBytes {
-    private final Slab slab;
+    private final ResponseStore store;
     private final long handle;
+    private final long objectBytes;
+    private Pins.@Nullable Pin pin;
 
-    private SlabBuffer(Slab slab, long handle, ByteBuffer window) {
+    /** Creates a buffer on a view of an object. Takes over a reference of the caller. */
+    SlabBuffer(ResponseStore store, long handle, long objectBytes, ByteBuffer window) {
         super(UnpooledByteBufAllocator.DEFAULT, window, window.remaining());
-        this.slab = slab;
+        this.store = store;
         this.handle = handle;
+        this.objectBytes = objectBytes;
     }
 
-    /** Creates a buffer on a view of an object. Retains its own reference. */
-    static SlabBuffer of(Slab slab, long handle, ByteBuffer window) {
-        slab.retain(handle);
-        return new SlabBuffer(slab, handle, window);
-    }
-
-    /** Creates a buffer that takes over the caller's reference. */
-    static SlabBuffer owning(Slab slab, long handle, ByteBuffer window) {
-        return new SlabBuffer(slab, handle, window);
+    @Override
+    public void pin(Object client, Runnable onRevoked) {
+        if (pin == null) {
+            pin = store.pins().pin(handle, objectBytes, client, onRevoked);
+        }
     }
 
     @Override
     protected void deallocate() {
-        slab.release(handle);
+        if (pin != null) {
+            pin.close();
+        }
+        store.slab().release(handle);
     }
 }

@@ -40,6 +40,7 @@ class FairSharesIT {
     private static final int MAX_FILLS = 8;
     private static final int FILM_BYTES = 14 << 20;
     private static final int PHOTO_BYTES = 50_000;
+    private static final int ICON_BYTES = 8_000;
     private static final String FRESH = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
 
     @TempDir Path folder;
@@ -84,6 +85,7 @@ class FairSharesIT {
                     respond(with, "slow");
                 }
                 case "/film" -> respond(with, "f".repeat(FILM_BYTES));
+                case "/icon" -> respond(with, "i".repeat(ICON_BYTES));
                 case "/photo" -> respond(with, "p".repeat(PHOTO_BYTES));
                 case "/endless-film" -> {
                     with.send(FRESH + "Connection: close\r\n\r\nf");
@@ -264,6 +266,20 @@ class FairSharesIT {
             get(client, 1, "/film", "range", "bytes=0-0").await(Http2Frames.HEADERS);
             awaitInUse(InUse.NOTHING::equals);
         }
+    }
+
+    @Test
+    void aQueuedResponseIsChargedForItsObjectAfterItsExchangeHasEnded() throws Exception {
+        rig.get("/icon?0");
+        rig.get("/icon?1");
+        Socket client = connect(0);
+        for (int i = 0; i < 200; i++) {
+            send(client, "GET /icon?" + i % 2, "\r\n");
+        }
+        awaitInUse(inUse -> inUse.pinnedBytes() == 2 * ICON_BYTES);
+
+        disconnectAll();
+        awaitInUse(InUse.NOTHING::equals);
     }
 
     private Http2Frames connectWithWindow(int bytes) throws IOException {

@@ -9,6 +9,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class SealedStore {
     private static final String PREFIX = "neurocache/acme/";
 
+    /** Anybody can ask for a challenge, and Raft's event loop must not fall behind for that. */
+    static final int MAX_FINDS = 256;
+
+    private final Semaphore finds = new Semaphore(MAX_FINDS);
     private final ClusterAccess cluster;
     private final ClusterStore store;
     private volatile @Nullable SharedSecret secret;
@@ -52,15 +57,20 @@ final class SealedStore {
      * Reads the text in this node's copy, which may be slightly out of date.
      *
      * @param callback runs once, on the Raft server's event loop; gets an empty text if there is
-     *     none
+     *     none, and at once if too many calls wait
      */
     void find(String name, Consumer<String> callback) {
+        if (!finds.tryAcquire()) {
+            callback.accept("");
+            return;
+        }
         String key = PREFIX + name;
         cluster.readValue(
                 ByteString.utf8(key),
-                found ->
-                        callback.accept(
-                                found.map(content -> open(key, content).text()).orElse("")));
+                found -> {
+                    finds.release();
+                    callback.accept(found.map(content -> open(key, content).text()).orElse(""));
+                });
     }
 
     /** Reads this node's copy, which may be slightly out of date. */
