@@ -39,12 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotReader {
     private static final int MAX_DEPTH = 8;
 
-    /** The first version that contains purges; earlier ones are read as if there were none. */
+    // The first versions with these parts; earlier ones are read as if there were none.
     private static final int VERSION_WITH_PURGES = 2;
-
-    /** The first version that contains edges. */
     private static final int VERSION_WITH_EDGES = 3;
-
     private static final int VERSION_WITH_HOLDERS = 5;
 
     private static final Set<String> EDGE_FLAGS = Set.of("draining", "drained");
