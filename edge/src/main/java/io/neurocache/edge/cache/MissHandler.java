@@ -243,6 +243,11 @@ public final class MissHandler {
                 retry();
                 return;
             }
+            if (cacheRequest.peer() != null) {
+                // It could not tell that a soft purge has made the response stale.
+                finish(() -> syntheticResponses.unavailable(exchange, "The origin has failed."));
+                return;
+            }
             counters.servedStale.increment();
             stale = null;
             SelectedResponse response =

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Edges that fetch objects from each other. */
 class PeersIT {
     private static final int EDGES = 3;
+    private static final String ERROR = "error";
 
     @TempDir Path folder;
 
@@ -97,8 +98,8 @@ class PeersIT {
         String body = page.get();
         with.send(
                 FakeOrigin.lines(
-                        "HTTP/1.1 200 OK",
-                        "Cache-Control: max-age=600",
+                        body.equals(ERROR) ? "HTTP/1.1 503 Unavailable" : "HTTP/1.1 200 OK",
+                        "Cache-Control: max-age=600, stale-if-error=600",
                         "Cache-Tag: " + tags.get(),
                         "Age: 7",
                         "Content-Length: " + body.length(),
@@ -354,6 +355,20 @@ class PeersIT {
             rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("news"), true));
         }
         assertEquals("v2", edge(requester).get("/cache/site/a").body());
+    }
+
+    /** A sweep gives the stale object the index of the purge, so that a peer takes it for fresh. */
+    @Test
+    void aSoftPurgedObjectDoesNotReplaceAnErrorForAPeer() throws Exception {
+        int fetcher = fetcher("site/a");
+        edge(fetcher).get("/cache/site/a");
+        page.set(ERROR);
+        for (EdgeRig rig : rigs) {
+            rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("news"), true));
+        }
+        Await.until(() -> edge(fetcher).edge().counters().sweeps.sum() > 0, () -> "no sweep");
+        assertEquals(503, edge(other(fetcher)).get("/cache/site/a").statusCode());
+        assertEquals("v1", edge(fetcher).get("/cache/site/a").body());
     }
 
     @Test
