@@ -238,7 +238,7 @@ public sealed interface EdgeRequest extends Request {
 
     /**
      * Replaces all copies of an object by an upload that members have staged: a hard purge of the
-     * key and a placement at the same index; servers only. Idempotent.
+     * key and a placement at the same index; servers only. A retry has no effect.
      *
      * @param member the member that got the upload
      * @param version tells the upload from others of the key, not negative

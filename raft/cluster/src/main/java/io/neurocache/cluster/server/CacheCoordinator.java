@@ -6,6 +6,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Leader;
@@ -146,16 +147,18 @@ final class CacheCoordinator {
      */
     void purged(
             Entry entry,
-            EdgeRequest.Purge purge,
+            KvResult.Purged purged,
             @Nullable PendingRequest pendingRequest,
             long nowNanos) {
-        boolean isFound = purge.target() != EdgeRequest.Purge.Target.KEYS;
-        if (cache != null && leaseRenewer != null) {
+        EdgeRequest.Purge purge = purged.purge();
+        boolean isRepeated = purged.index() < entry.index();
+        boolean isFound = isRepeated || purge.target() != EdgeRequest.Purge.Target.KEYS;
+        if (!isRepeated && cache != null && leaseRenewer != null) {
             isFound |= cache.purged(new KvPurge(entry.index(), purge));
             leaseRenewer.purged(entry.index(), isFound);
         }
         if (pendingRequest != null && isLeading()) {
-            pendingPurges.add(entry.index(), pendingRequest, isFound, nowNanos);
+            pendingPurges.add(purged.index(), pendingRequest, isFound, nowNanos);
         } else if (pendingRequest != null) {
             pendingRequest.reply(PendingPurges.NOT_CONFIRMED);
         }

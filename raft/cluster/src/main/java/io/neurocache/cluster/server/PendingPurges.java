@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Purges that this server, as the leader, has applied but not answered. Each waits a short time for
@@ -27,12 +28,14 @@ final class PendingPurges {
 
     private final LeaseTable leases;
 
-    /** By index, in its order. */
+    /**
+     * By index, in the order of arrival. A retried upload waits together with its first attempt.
+     */
     private final SequencedMap<Long, Waiting> waiting = new LinkedHashMap<>();
 
     private final Set<Long> foundEarly = new LinkedHashSet<>();
 
-    private record Waiting(PendingRequest request, long sinceNanos, boolean isFound) {}
+    private record Waiting(Consumer<Reply> request, long sinceNanos, boolean isFound) {}
 
     PendingPurges(LeaseTable leases) {
         this.leases = leases;
@@ -40,8 +43,16 @@ final class PendingPurges {
 
     /** Adds a purge that was applied and that a client of this server waits for. */
     void add(long index, PendingRequest pendingRequest, boolean isFound, long nowNanos) {
+        Waiting first = waiting.get(index);
+        Consumer<Reply> request = pendingRequest::reply;
         waiting.put(
-                index, new Waiting(pendingRequest, nowNanos, isFound || foundEarly.remove(index)));
+                index,
+                first == null
+                        ? new Waiting(request, nowNanos, isFound || foundEarly.remove(index))
+                        : new Waiting(
+                                first.request().andThen(request),
+                                first.sinceNanos(),
+                                first.isFound()));
         complete(nowNanos);
     }
 
@@ -73,14 +84,14 @@ final class PendingPurges {
             }
             waiting.remove(index);
             Reply reply = new Reply.Purged(index, purge.isFound(), leases.pending(index, nowNanos));
-            purge.request().reply(reply);
+            purge.request().accept(reply);
         }
     }
 
     /** Replies that all purges are unconfirmed. */
     void steppedDown() {
         foundEarly.clear();
-        waiting.values().forEach(pending -> pending.request().reply(NOT_CONFIRMED));
+        waiting.values().forEach(pending -> pending.request().accept(NOT_CONFIRMED));
         waiting.clear();
     }
 }

@@ -27,7 +27,10 @@ public sealed interface KvResult {
      */
     record CasFailedWithoutValue() implements KvResult {}
 
-    /** The purge takes effect on each edge that applies this entry. */
+    /**
+     * The purge takes effect on each edge that applies the entry at this index. That is an earlier
+     * entry if this one repeats an upload.
+     */
     record Purged(long index, EdgeRequest.Purge purge) implements KvResult {}
 
     /** An edge's address, keys or drain state have changed. */

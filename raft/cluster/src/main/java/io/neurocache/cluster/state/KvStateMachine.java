@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
+import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
@@ -278,12 +279,7 @@ public final class KvStateMachine {
                 purges.add(new KvPurge(index, purge));
                 yield new KvResult.Purged(index, purge);
             }
-            case EdgeRequest.Supersede supersede -> {
-                catalog.supersede(index, supersede);
-                // Last, as the line above may fail on a full disk and be retried.
-                purges.add(new KvPurge(index, supersede.purge()));
-                yield new KvResult.Purged(index, supersede.purge());
-            }
+            case EdgeRequest.Supersede supersede -> supersedeOnce(index, supersede);
             case EdgeRequest.Announce announce -> {
                 edges.put(index, announce.edge());
                 yield new KvResult.Announced(index);
@@ -304,6 +300,22 @@ public final class KvStateMachine {
             }
             case EdgeRequest.Prefetch prefetch -> new KvResult.Prefetch(index, prefetch);
         };
+    }
+
+    /**
+     * Applies an upload, unless this is a retry. Its holders have only one copy, which the purge of
+     * a second entry would remove.
+     */
+    private KvResult supersedeOnce(long index, EdgeRequest.Supersede supersede) {
+        WriteId upload = new WriteId("upload " + supersede.member() + " " + supersede.version(), 1);
+        if (sessions.find(upload) instanceof KvResult.Written(long first)) {
+            return new KvResult.Purged(first, supersede.purge());
+        }
+        catalog.supersede(index, supersede);
+        // In this order, as each step may fail on a full disk and be retried.
+        purges.add(new KvPurge(index, supersede.purge()));
+        sessions.record(upload, new KvResult.Written(index));
+        return new KvResult.Purged(index, supersede.purge());
     }
 
     private KvResult applyOnce(long index, KvRequest.KeyWrite write) {

@@ -1,6 +1,5 @@
 package io.neurocache.cluster.server;
 
-import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
@@ -187,8 +186,8 @@ public final class CacheRig {
         if (result instanceof KvResult.Registered) {
             caches.holdersChanged(kv, now());
         }
-        if (result instanceof KvResult.Purged(long _, EdgeRequest.Purge purge)) {
-            caches.purged(entry, purge, own, now());
+        if (result instanceof KvResult.Purged purged) {
+            caches.purged(entry, purged, own, now());
         } else if (result != null && own != null) {
             own.reply(result.reply());
         }

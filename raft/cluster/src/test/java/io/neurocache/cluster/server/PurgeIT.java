@@ -26,6 +26,7 @@ import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -313,6 +314,26 @@ class PurgeIT {
                     EdgeRequest.Purge.Target.KEYS,
                     caches.get(id).purges.get(done.index()).target());
         }
+    }
+
+    @Test
+    void aRetriedUploadDoesNotReplaceALaterOne() throws Exception {
+        int leader = servers.leader();
+        List<Long> indexes = new ArrayList<>();
+        for (int version : new int[] {1, 2, 1}) {
+            PlacedObject put =
+                    new PlacedObject(
+                            ByteString.utf8("a"),
+                            new CacheObject(version, ByteString.wrap(new byte[32]), 0));
+            Reply reply =
+                    request(
+                            leader,
+                            id -> new EdgeRequest.Supersede(id, leader, put, version, List.of()));
+            indexes.add(assertInstanceOf(Reply.Purged.class, reply).index());
+        }
+        assertEquals(indexes.getFirst(), indexes.getLast());
+        assertEquals(2, located(leader, "a").version());
+        assertEquals(2, caches.get(leader).purges.size());
     }
 
     @Test
