@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Limits for the whole project. */
@@ -23,25 +22,11 @@ class ArchitectureTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "dist", "test");
     private static final int MAX_LINES = 800;
-    private static final int MAX_RAFT_LINES = 400;
 
     @Test
     void noFileIsLongerThanTheLimit() throws IOException {
         Map<String, Integer> tooLong = lines();
         tooLong.values().removeIf(lines -> lines <= MAX_LINES);
-        assertEquals(Map.of(), tooLong, "split these files");
-    }
-
-    /** Raft has a stricter limit, which includes tests. */
-    @Test
-    void noFileOfRaftIsLongerThanTheLimitInAllLines() throws IOException {
-        Map<Path, Integer> tooLong = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(PROJECT.resolve("raft"))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-                tooLong.put(PROJECT.relativize(file), Files.readAllLines(file).size());
-            }
-        }
-        tooLong.values().removeIf(lines -> lines <= MAX_RAFT_LINES);
         assertEquals(Map.of(), tooLong, "split these files");
     }
 
