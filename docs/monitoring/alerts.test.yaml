@@ -53,9 +53,9 @@ tests:
         alertname: NeuroCacheNoLeader
         exp_alerts:
           - exp_labels: { severity: page, job: neurocache }
-            exp_annotations: { summary: "The cluster has no leader: purges and writes wait." }
+            exp_annotations: { summary: "The cluster has no leader: purges and writes fail." }
       - eval_time: 8m
         alertname: NeuroCacheLeaseLost
         exp_alerts:
           - exp_labels: { severity: page, job: neurocache, instance: n2 }
-            exp_annotations: { summary: "n2 validates every page with the origin." }
+            exp_annotations: { summary: "n2 has no lease: it may serve purged pages, and serves no uploads." }

@@ -36,14 +36,14 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "The cluster has no leader: purges and writes wait."
+          summary: "The cluster has no leader: purges and writes fail."
 
       - alert: NeuroCacheLeaseLost
         expr: neurocache_lease_held == 0
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} validates every page with the origin."
+          summary: "{{ $labels.instance }} has no lease: it may serve purged pages, and serves no uploads."
 
       - alert: NeuroCacheSlowHits
         expr: |

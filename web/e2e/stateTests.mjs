@@ -75,7 +75,7 @@ test("state: without a leader, the page says what still works", { fixture: "lead
     server,
 }) => {
     await open(page, server);
-    await page.waitForSelector("text=No leader yet. Pages are served; purges wait.");
+    await page.waitForSelector("text=No leader yet. Pages are served; purges fail.");
     await follow(page, "/cluster");
     await page.waitForSelector(
         "text=/No leader for .* writes are rejected, cached objects are still served/",

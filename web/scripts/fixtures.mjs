@@ -40,7 +40,7 @@ const NO_LEADER = {
     severity: "error",
     subject: "",
     count: 1,
-    message: "No leader yet. Pages are served; purges wait.",
+    message: "No leader yet. Pages are served; purges fail.",
     hint: "Start enough nodes for a majority.",
 };
 

@@ -145,7 +145,7 @@ async function purge(id) {
         method: "POST",
         body: JSON.stringify({ tags: ["images"] }),
     });
-    assertEqual(response.status, 200, "the purge is confirmed");
+    assertEqual(response.status, 202, "the purge is pending for the killed node");
     return Math.round(performance.now() - before);
 }
 
@@ -168,7 +168,7 @@ async function play() {
     await second(72, `the leader n${killed} is killed`);
     nodes.get(killed).kill("SIGKILL");
     await second(77, "all images are purged");
-    console.log(`confirmed after ${await purge(recorder.id)} ms`);
+    console.log(`accepted after ${await purge(recorder.id)} ms`);
     await second(84, "the origin is started again");
     await startOrigin("app");
     await second(86, `n${killed} is started again`);

@@ -218,7 +218,7 @@ final class ClusterCommands {
         io.confirm("member n" + id + " would be removed from the cluster");
         io.client().removeMember(id);
         io.info("removed n" + id + "; stop neurod there, unless you add it again");
-        io.info("if it is dead, purges wait for it until you run neuroctl cluster fence " + id);
+        io.info("if it is dead, purges are pending until you run neuroctl cluster fence " + id);
         return ExitCode.OK;
     }
 

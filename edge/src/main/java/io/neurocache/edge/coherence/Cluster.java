@@ -73,7 +73,7 @@ public interface Cluster {
          * Every edge has applied it.
          *
          * @param index of its log entry; objects as of this index are not covered
-         * @param isFound whether any edge had a covered object; always true unless it names keys
+         * @param isFound whether any edge had one of its keys; false for other purges
          */
         record Done(long index, boolean isFound) implements Outcome {}
 

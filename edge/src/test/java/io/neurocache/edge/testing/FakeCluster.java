@@ -55,7 +55,7 @@ public final class FakeCluster implements Cluster {
         index = next;
         ordered = next;
         lastPurge = purge;
-        return new Outcome.Done(next, found > 0 || purge.target() != Purge.Target.KEYS);
+        return new Outcome.Done(next, found > 0);
     }
 
     /** Returns the purge that was applied last. */

@@ -72,7 +72,7 @@ public final class StandaloneCluster implements Cluster {
             activePurges.apply(next, purge);
             int removed = executor.applyAsInt(next, purge);
             index = next;
-            return new Outcome.Done(next, removed > 0 || purge.target() != Purge.Target.KEYS);
+            return new Outcome.Done(next, removed > 0);
         } finally {
             lock.unlock();
         }

@@ -98,7 +98,7 @@ final class ClusterCheck {
                             Severity.ERROR,
                             "",
                             0,
-                            "No leader yet. Pages are served; purges wait.",
+                            "No leader yet. Pages are served; purges fail.",
                             "Start enough nodes for a majority. If their data is lost, start a new"
                                     + " cluster: neuroctl snapshot restore --help. If this node was"
                                     + " removed, stop it."));
@@ -109,8 +109,8 @@ final class ClusterCheck {
                             Severity.WARNING,
                             "",
                             0,
-                            "This node has lost its lease, so it validates each page with the"
-                                    + " origin.",
+                            "This node has lost its lease. It serves no uploads, and cached pages"
+                                    + " only for stale-when-partitioned.",
                             "Check the connection to n" + status.leader() + ", the leader."));
         }
     }

@@ -31,7 +31,7 @@ public sealed interface Reply {
      * A purge is committed. Unless nodes are pending, no edge serves the purged objects any more.
      *
      * @param index the index of the purge in the log
-     * @param found whether an edge held any of them; always true unless the purge was by key
+     * @param found whether an edge held any of its keys; false for other purges
      * @param pending the nodes that may still serve them, ordered by id
      */
     record Purged(long index, boolean found, List<PendingNode> pending) implements Reply {

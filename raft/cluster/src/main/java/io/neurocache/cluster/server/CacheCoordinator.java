@@ -152,7 +152,7 @@ final class CacheCoordinator {
             long nowNanos) {
         EdgeRequest.Purge purge = purged.purge();
         boolean isRepeated = purged.index() < entry.index();
-        boolean isFound = isRepeated || purge.target() != EdgeRequest.Purge.Target.KEYS;
+        boolean isFound = isRepeated;
         if (!isRepeated && cache != null && leaseRenewer != null) {
             isFound |= cache.purged(new KvPurge(entry.index(), purge));
             leaseRenewer.purged(entry.index(), isFound);

@@ -56,7 +56,7 @@ public sealed interface KvResult {
             case CasFailedWithoutValue() ->
                     new Reply.Failed(ErrorCode.CAS_FAILED, "the value did not match \"expect\"");
             // Only edges know whether they held an object. The server asks them before it replies.
-            case Purged(long index, var _) -> new Reply.Purged(index, true, List.of());
+            case Purged(long index, var _) -> new Reply.Purged(index, false, List.of());
             case Registered(long index) -> new Reply.Written(index);
             case Announced(long index) -> new Reply.Written(index);
             case Prefetch(long index, var _) -> new Reply.Written(index);

@@ -175,7 +175,7 @@ class PurgeIT {
                 EdgeRequest.Purge seen = cache.purges.get(purged.index());
                 assertEquals(List.of(ByteString.utf8("release-" + id)), seen.names());
             }
-            assertTrue(purged.found());
+            assertFalse(purged.found(), "no edge searches for a tag");
         }
     }
 
