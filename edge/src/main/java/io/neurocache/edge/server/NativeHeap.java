@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
+import io.neurocache.slab.OffHeapTable;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -35,7 +36,10 @@ final class NativeHeap {
                 .map(function -> linker.downcallHandle(function, FunctionDescriptor.of(result)));
     }
 
-    /** Returns the bytes in use, without Netty's buffers; 0 without glibc 2.33 or later. */
+    /**
+     * Returns the bytes in use, without Netty's buffers and the tables that grow with the cache; 0
+     * without glibc 2.33 or later.
+     */
     static long usedBytes() {
         if (MALLINFO.isEmpty()) {
             return 0;
@@ -44,6 +48,7 @@ final class NativeHeap {
             var info = (MemorySegment) MALLINFO.get().invokeExact((SegmentAllocator) arena);
             return info.getAtIndex(ValueLayout.JAVA_LONG, HBLKHD)
                     + info.getAtIndex(ValueLayout.JAVA_LONG, UORDBLKS)
+                    - OffHeapTable.totalBytes()
                     - (ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider pool
                             ? pool.metric().usedDirectMemory()
                             : 0);

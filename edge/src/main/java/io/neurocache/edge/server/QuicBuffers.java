@@ -197,10 +197,10 @@ final class QuicBuffers {
     /**
      * Returns the connection's weight in a surcharge: its unread input, and the packets that it was
      * sent without progress. Input that passes for acknowledgments counts too, but little, or long
-     * downloads would pay for an attack.
+     * downloads would pay for an attack. Never 0.
      */
     long weight() {
-        return inputBytes + unreadBytes / MAX_AMPLIFICATION + SENT_PACKET_BYTES * wastedPackets;
+        return 1 + inputBytes + unreadBytes / MAX_AMPLIFICATION + SENT_PACKET_BYTES * wastedPackets;
     }
 
     /** Replaces the surcharge. */

@@ -1,6 +1,9 @@
 package io.neurocache.edge.server;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -68,17 +71,32 @@ final class QuicMemory {
     private void measure(long nowNanos) {
         long unexplained = unchargedBytes.getAsLong();
         long possible = 0;
-        long weights = 1;
         for (QuicBuffers connection : connections) {
             connection.measure(nowNanos);
             unexplained -= connection.estimatedBytes();
             possible += connection.maxBytes();
-            weights += connection.weight();
         }
         otherBytes = Math.max(otherBytes, unexplained - possible);
-        double excess = Math.max(0, unexplained - otherBytes - SLACK_BYTES);
-        for (QuicBuffers connection : connections) {
-            connection.surcharge((long) (excess * connection.weight() / weights));
+        divide(Math.max(0, unexplained - otherBytes - SLACK_BYTES));
+    }
+
+    /**
+     * Divides an excess by weight. What a connection cannot hold goes to the others, or a small one
+     * with much weight would be a decoy. So those that are full soonest come first.
+     */
+    private void divide(long excess) {
+        List<QuicBuffers> ordered = new ArrayList<>(connections);
+        if (excess > 0) {
+            ordered.sort(Comparator.comparingDouble(c -> (double) c.maxBytes() / c.weight()));
+        }
+        long weights = ordered.stream().mapToLong(QuicBuffers::weight).sum();
+        long rest = excess;
+        for (QuicBuffers connection : ordered) {
+            long weight = connection.weight();
+            long part = Math.min(connection.maxBytes(), (long) ((double) rest * weight / weights));
+            connection.surcharge(part);
+            rest -= part;
+            weights -= weight;
         }
     }
 }
