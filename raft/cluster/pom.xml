@@ -39,6 +39,7 @@
                 <include>io/neurocache/cluster/server/SimulatedServer*</include>
                 <include>io/neurocache/cluster/sim/**</include>
                 <include>io/neurocache/cluster/state/HeapTable*</include>
+                <include>io/neurocache/cluster/state/SmallMachines*</include>
               </includes>
             </configuration>
           </execution>

@@ -64,7 +64,8 @@ class SnapshotTest {
             "droppedSessions":0,
             "sessions":[
             {"client":"c1","results":[{"seq":7,"written":1},{"seq":8,"actual":"123"}]},
-            {"client":"c0","results":[{"seq":1,"deleted":false}]}
+            {"client":"c0","results":[{"seq":1,"deleted":false}]},
+            {"client":"upload 2 81","results":[{"seq":1,"written":14}]}
             ],
             "forgottenPurges":0,
             "purges":[
@@ -89,7 +90,7 @@ class SnapshotTest {
             {"key":"alpha","value":"123","index":1},
             {"key":"b\\"","value":"/w==","encoding":"base64","index":3}
             ],
-            "end":{"sessions":2,"entries":3,"keys":2}}
+            "end":{"sessions":3,"entries":3,"keys":2}}
             """
                     .formatted(HASH, HASH, HASH, HASH, HASH, HASH);
 
@@ -118,7 +119,7 @@ class SnapshotTest {
         assertEquals(new SnapshotMeta(14, 3, Rig.THREE), meta);
         assertEquals(14, rig.machine.appliedIndex());
         assertEquals(2, rig.machine.keys());
-        assertEquals(2, rig.machine.sessions());
+        assertEquals(3, rig.machine.sessions());
     }
 
     @Test
@@ -144,7 +145,7 @@ class SnapshotTest {
         rig.machine.restore(stream(TEXT));
 
         assertEquals(2, rig.machine.keys());
-        assertEquals(2, rig.machine.sessions());
+        assertEquals(3, rig.machine.sessions());
     }
 
     @Test
@@ -188,7 +189,7 @@ class SnapshotTest {
                 "\"soft\":true; \"soft\":false",
                 "[\"a\",\"ä\"]; []",
                 "\"keys\":2; \"keys\":3",
-                "\"sessions\":2; \"sessions\":1",
+                "\"sessions\":3; \"sessions\":1",
                 "\"index\":1}; \"index\":15}",
                 "\"index\":1}; \"index\":0}",
                 "\"index\":1}; \"index\":\"1\"}",
