@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -110,11 +111,7 @@ public record NameParser(Routes routes, List<Integer> ports) {
         }
         names.addAll(ofOnlySite(path));
         if (names.isEmpty()) {
-            String example =
-                    routes.sites().hosts().stream()
-                            .findFirst()
-                            .orElse("example.com")
-                            .replace("*", "www");
+            String example = hosts().stream().findFirst().orElse("example.com").replace("*", "www");
             throw new IllegalArgumentException(
                     "a path can belong to several hosts here: enter the whole URL, such as https://"
                             + example
@@ -125,13 +122,27 @@ public record NameParser(Routes routes, List<Integer> ports) {
 
     /** Returns the pages with a path; none unless there is one site whose hosts are all known. */
     private List<String> ofOnlySite(String path) {
-        Set<String> hosts = routes.sites().hosts();
+        Set<String> hosts = hosts();
         boolean isClear =
-                routes.sites().values().size() == 1
+                (routes.sites().values().size() == 1 || hosts.size() == 1)
                         && hosts.stream().noneMatch(host -> host.startsWith("*"));
         return isClear
                 ? hosts.stream().flatMap(host -> atEachPort(host, path).stream()).toList()
                 : List.of();
+    }
+
+    /** Returns the hosts of the sites, or else those of the rules, unless one is for any host. */
+    private Set<String> hosts() {
+        if (!routes.sites().hosts().isEmpty()) {
+            return routes.sites().hosts();
+        }
+        Set<String> hosts = new TreeSet<>();
+        for (Rule rule : routes.list()) {
+            if (rule.has(RouteKey.ORIGIN)) {
+                hosts.add(rule.conditions().host());
+            }
+        }
+        return hosts.contains("") ? Set.of() : hosts;
     }
 
     private List<String> ofHostOrKey(String text) {
@@ -156,7 +167,7 @@ public record NameParser(Routes routes, List<Integer> ports) {
                             Stream.of(encoded(text)))
                     .toList();
         }
-        if (mayBePage && !routes.sites().hosts().isEmpty()) {
+        if (mayBePage && !hosts().isEmpty()) {
             throw noSite(authority);
         }
         return Stream.concat(Stream.of(encoded(text)), ofOnlySite(target(text)).stream()).toList();

@@ -81,6 +81,20 @@ class NameParserTest {
     }
 
     @Test
+    void rulesForOneHostAreASite() {
+        Rule shop = ALL.when(Conditions.ofHost("shop.example.com"));
+        Rule blog = ALL.when(Conditions.ofHost("blog.example.com"));
+        NameParser one = new NameParser(new Routes(List.of(shop)), List.of(443));
+
+        assertEquals(List.of("https://shop.example.com/img/"), one.parsePrefix("/img/"));
+        assertThrows(IllegalArgumentException.class, () -> one.parsePrefix("example.com/img/"));
+        for (Rule other : List.of(blog, ALL)) {
+            NameParser two = new NameParser(new Routes(List.of(shop, other)), List.of(443));
+            assertThrows(IllegalArgumentException.class, () -> two.parsePrefix("/img/"));
+        }
+    }
+
+    @Test
     void aCompletedNameCoversThePortsOfTheSites() {
         assertEquals(
                 List.of("https://example.com/a", "https://example.com:8443/a"),

@@ -145,7 +145,9 @@ final class ClusterCheck {
                 0,
                 "n" + id + " is down, the others carry its traffic.",
                 mayRemove
-                        ? "Start neurod there, or remove it: neuroctl cluster remove " + id
+                        ? ("Start neurod there, or remove it: neuroctl cluster remove %1$d. If it"
+                               + " is dead, neuroctl cluster fence %1$d confirms pending purges.")
+                                .formatted(id)
                         : "Start neurod there.");
     }
 
