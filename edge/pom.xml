@@ -134,6 +134,7 @@
             <phase>package</phase>
             <configuration>
               <includes>
+                <include>io/neurocache/edge/server/MemoryServer*</include>
                 <include>io/neurocache/edge/testing/**</include>
               </includes>
             </configuration>

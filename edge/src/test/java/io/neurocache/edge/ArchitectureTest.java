@@ -60,7 +60,7 @@ class ArchitectureTest {
                     cache: environment http rules coherence config insight exchange traffic explain catalog client \
                            store upstream compression fill
                     write: environment http rules coherence config insight exchange catalog store upstream \
-                           cache
+                           client cache
                     reporting: environment http rules coherence insight catalog store
                     server: http config insight tls exchange
                     """);
