@@ -235,6 +235,7 @@ final class PurgeSweeper implements AutoCloseable {
                 verdict == Verdict.CURRENT
                         || (verdict == Verdict.SOFT_PURGED
                                 && head.provenance() == StoredHead.Provenance.ORIGIN
+                                && store.isIntact(handle)
                                 && variants.markStale(handle, head, key, sweepIndex));
         if (!isKept && slab.remove(handle)) {
             store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));

@@ -90,22 +90,27 @@ public final class ResponseStore implements AutoCloseable {
         return slab.acquire(key);
     }
 
-    /**
-     * Finds an object in order to serve it. One from before the start may have been torn by a power
-     * loss, so a small one is verified at its first use. A large one has an intact head, and {@link
-     * ExtentReader} verifies what it reads of it until the {@link Scrubber} has read all.
-     */
+    /** Finds an object in order to serve it, if it {@linkplain #isIntact is intact}. */
     long acquireIntact(byte[] key) {
         long handle = slab.acquire(key);
-        if (handle == Slab.NONE
-                || slab.isVerified(handle)
-                || (!slab.isInline(handle)
-                        && slab.bodyLength(handle) > MAX_VERIFIED_AT_LOOKUP_BYTES)
-                || verify(handle)) {
+        if (handle == Slab.NONE || isIntact(handle)) {
             return handle;
         }
         slab.release(handle);
         return Slab.NONE;
+    }
+
+    /**
+     * Returns whether an object may be served or copied. One from before the start may have been
+     * torn by a power loss, so a small one is verified at its first use. A large one has an intact
+     * head, and {@link ExtentReader} verifies what it reads of it until the {@link Scrubber} has
+     * read all.
+     */
+    boolean isIntact(long handle) {
+        return slab.isVerified(handle)
+                || (!slab.isInline(handle)
+                        && slab.bodyLength(handle) > MAX_VERIFIED_AT_LOOKUP_BYTES)
+                || verify(handle);
     }
 
     /** Reads a whole object. Returns false if it is damaged; it is then removed and counted. */
