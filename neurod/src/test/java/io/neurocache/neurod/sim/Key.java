@@ -17,6 +17,10 @@ record Key(int number, boolean isUpload) {
         return (isUpload ? "/cache/u" : number % 2 == 0 ? "/a/" : "/b/") + number;
     }
 
+    String url() {
+        return "https://" + HOST + path();
+    }
+
     /** Returns the tag that every response of a page has. */
     String tag() {
         return "group" + number % 3;

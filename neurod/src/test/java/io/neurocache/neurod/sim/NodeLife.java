@@ -62,6 +62,7 @@ final class NodeLife implements Edges {
     private boolean isCalm;
     private boolean isStalled;
     private long losses;
+    private long confirmedIndex;
 
     /** Work with files, which do not fail. */
     interface FileWork {
@@ -158,14 +159,24 @@ final class NodeLife implements Edges {
         return edge != null && edge.appliedIndex() < index && edge.mayServe();
     }
 
-    /** Checks that no edge may still serve what a confirmed purge covers. */
+    /** Records that a purge was confirmed. */
     void confirmed(long index) {
+        confirmedIndex = Math.max(confirmedIndex, index);
         for (int id = 1; id <= maxId(); id++) {
-            if (mayServeBefore(id, index)) {
-                world().violated(
-                                "PurgesReachEveryEdge",
-                                "n" + id + " has not applied purge " + index);
-            }
+            checkEdge(id);
+        }
+    }
+
+    long confirmedIndex() {
+        return confirmedIndex;
+    }
+
+    /** Checks that an edge may not serve what a confirmed purge covers. */
+    void checkEdge(int id) {
+        if (mayServeBefore(id, confirmedIndex)) {
+            world().violated(
+                            "PurgesReachEveryEdge",
+                            "n" + id + " has not applied purge " + confirmedIndex);
         }
     }
 
@@ -192,13 +203,9 @@ final class NodeLife implements Edges {
         // A removed node may serve until its lease and the time after it are over.
         int seconds = 2 * REQUEST_SECONDS + (int) ClusterServerConfig.LEASE.toSeconds();
         Key page = new Key(0, false);
+        members.forEach(traffic::readAll);
         for (int id : members) {
-            for (int each = 0; each < plan.pages(); each++) {
-                traffic.read(id, new Key(each, false), _ -> {});
-            }
-        }
-        for (int id : members) {
-            Purge purge = Purge.key("https://" + Key.HOST + page.path());
+            Purge purge = Purge.key(page.url());
             insist(
                     "n" + id + " confirms no purge",
                     seconds,
@@ -301,11 +308,10 @@ final class NodeLife implements Edges {
 origins:
   - { pattern: "a/**", origin: "http://localhost:1", stale-when-partitioned: %dms }
   - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s }
-""";
+"""
+                        .formatted(staleMillis);
         try {
-            return OriginsFile.read(
-                            Files.writeString(
-                                    directory.resolve("origins.yaml"), text.formatted(staleMillis)))
+            return OriginsFile.read(Files.writeString(directory.resolve("origins.yaml"), text))
                     .routes();
         } catch (IOException | ConfigException e) {
             throw new AssertionError(e);
@@ -338,6 +344,10 @@ origins:
 
     NodePlan plan() {
         return plan;
+    }
+
+    Traffic traffic() {
+        return traffic;
     }
 
     Origin origin() {

@@ -58,6 +58,9 @@ record NodePlan(
                 Fault.KILL_BRIEFLY,
                 Fault.KILL_REPEATEDLY,
                 Fault.LOSE_POWER,
+                Fault.SNAPSHOT_AND_RESTART,
+                Fault.SNAPSHOT_AND_RESTART,
+                Fault.MISS_A_SNAPSHOT,
                 Fault.STOP),
         MEMBERS(Fault.REMOVE_UNNOTICED, Fault.CHANGE_TWICE, Fault.CHANGE_AND_DISRUPT_LEADER);
 

@@ -18,10 +18,15 @@ final class Origin {
     /** The field with the log index that the edge had applied when it sent its request. */
     static final String ASKED_INDEX = "X-Asked-Index";
 
-    private static final int PASSING_TAGS = 2;
+    static final String PASSING = "passing";
+
+    private static final int PASSING_TAGS = 8;
 
     private final int[] versions;
     private boolean isDown;
+
+    /** The page whose responses are slow on their way back; -1 for none. */
+    private int heldPage = -1;
 
     record Response(ResponseHead head, String body) {}
 
@@ -31,7 +36,7 @@ final class Origin {
 
     /** Returns the tag of heads of this version, in addition to {@link Key#tag}. */
     static String passingTag(int version) {
-        return "passing" + version % PASSING_TAGS;
+        return PASSING + version % PASSING_TAGS;
     }
 
     /** Returns the whole body of a version. Some are long enough to be compressed. */
@@ -42,6 +47,18 @@ final class Origin {
     /** Changes a page, and returns its new version. */
     int publish(int page) {
         return ++versions[page];
+    }
+
+    int version(Key key) {
+        return versions[key.number()];
+    }
+
+    void hold(int page) {
+        heldPage = page;
+    }
+
+    boolean isHeld(RequestHead request) {
+        return Key.ofPage(request.target()).number() == heldPage;
     }
 
     boolean isDown() {

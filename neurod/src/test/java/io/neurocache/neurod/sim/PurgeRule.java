@@ -66,12 +66,11 @@ final class PurgeRule {
     }
 
     private static boolean isOfPassingTag(Purge purge) {
-        return purge.names().contains(Origin.passingTag(0))
-                || purge.names().contains(Origin.passingTag(1));
+        return purge.names().stream().anyMatch(name -> name.startsWith(Origin.PASSING));
     }
 
     private static boolean coversPage(Purge purge, Key key) {
-        String url = "https://" + Key.HOST + key.path();
+        String url = key.url();
         return switch (purge.target()) {
             case KEYS -> purge.names().contains(url);
             case PREFIX -> url.startsWith(purge.names().getFirst());

@@ -49,7 +49,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     private static final long EPOCH_MILLIS = 1_800_000_000_000L;
     private static final long LEASE_WAIT_NANOS = 2 * World.SECOND;
-    private static final int UNLEASED_STALL_PERMILLE = 100;
+    private static final int BEHIND_STALL_PERMILLE = 300;
 
     /** Where no lock is held, which the one real thread would pass through. */
     private static final Pattern MAY_STALL =
@@ -121,7 +121,12 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         cluster,
                         membership,
                         core,
-                        (_, purge, _) -> {
+                        (index, purge, found) -> {
+                            if (world.isTraced()) {
+                                world.trace(
+                                        "n%d applies %d: %.80s, found %d"
+                                                .formatted(id, index, purge, found));
+                            }
                             if (purge.target() == Purge.Target.ALL) {
                                 life.mayLoseUploads();
                             }
@@ -148,6 +153,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         core.startReporting();
         membership.announce(address(), Set.of(key.fingerprint()));
         writeBackLater();
+        life.traffic().readAll(id);
     }
 
     private void writeBackLater() {
@@ -246,19 +252,19 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
     }
 
-    /** Sometimes stops the running thread; without a lease, until that is back. */
-    private void stallSometimes() {
+    /** Sometimes stops the running thread; if it has missed a purge, until the lease is back. */
+    private void stallSometimes(boolean awaitsLease) {
         SimLoop stalled = running;
         int permille = life.plan().stallPermille();
         if (stalled == null || permille == 0 || !life.mayStall()) {
             return;
         }
-        boolean awaitsLease = !isLeased();
-        if (!random.chance(awaitsLease ? UNLEASED_STALL_PERMILLE : permille) || !holdsNoLock()) {
+
+        if (!random.chance(awaitsLease ? BEHIND_STALL_PERMILLE : permille) || !holdsNoLock()) {
             return;
         }
         long cause = causeIndex;
-        long end = world.nowNanos() + random.between(1, awaitsLease ? 1_000 : 200) * World.MILLI;
+        long end = world.nowNanos() + (awaitsLease ? 4_000 : random.between(1, 200)) * World.MILLI;
         world.trace("n" + id + " stalls");
         running = null;
         life.stall(() ->
@@ -288,13 +294,13 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     @Override
     public long nanoTime() {
-        stallSometimes();
+        stallSometimes(false);
         return host.nanoTime();
     }
 
     @Override
     public long millis() {
-        stallSometimes();
+        stallSometimes(appliedIndex() > 0 && appliedIndex() < life.confirmedIndex());
         return EPOCH_MILLIS + world.nowNanos() / World.MILLI;
     }
 

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections of a {@link SimEdge} to the origin and to its peers. Single-threaded. */
 final class SimUpstreams implements OriginClient, PeerClient {
+    private static final long HELD_NANOS = 400 * World.MILLI;
     private static final long PEER_TIMEOUT_MILLIS = 600;
 
     private final NodeLife life;
@@ -71,7 +72,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
                                     + " "
                                     + response.head().fields().first(Origin.VERSION));
                     world.after(
-                            originDelay(),
+                            life.origin().isHeld(request) ? HELD_NANOS : originDelay(),
                             () -> {
                                 if (!life.isCalm() && random.chance(20)) {
                                     call.fail(OriginFailure.Kind.UNREACHABLE);

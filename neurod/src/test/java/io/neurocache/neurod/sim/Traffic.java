@@ -65,6 +65,14 @@ final class Traffic {
         every(plan.readMillis(), this::readBurst);
         every(plan.purgeMillis(), () -> purge(anyNode(), anyPurge(), _ -> {}));
         every(plan.putMillis(), this::write);
+        every(
+                1_000,
+                () -> {
+                    Key key = anyPage();
+                    probe(key);
+                    world.after(
+                            (2 * plan.originMillis() + 50) * World.MILLI, () -> raceWithFills(key));
+                });
         every(700, () -> life.origin().setDown(random.chance(200)));
     }
 
@@ -110,6 +118,13 @@ final class Traffic {
         readWithin(plan.leaseMillis(), anyNode(), key);
     }
 
+    /** Reads every page at an edge, soon. */
+    void readAll(int node) {
+        for (int page = 0; page < plan.pages(); page++) {
+            readWithin(100, node, new Key(page, false));
+        }
+    }
+
     private void readWithin(int millis, int node, Key key) {
         world.after(
                 random.between(1, 1_000 * millis) * World.MICRO, () -> read(node, key, _ -> {}));
@@ -120,6 +135,7 @@ final class Traffic {
         if (life.edge(node) == null) {
             return;
         }
+        life.checkEdge(node);
         long startNanos = world.nowNanos();
         int operation = key.isUpload() ? puts.read(key) : -1;
         long losses = keptLosses;
@@ -159,9 +175,40 @@ final class Traffic {
 
     // ---- Publishers.
 
+    /**
+     * Lets every edge fetch or validate a page, and purges it while the responses are on their way.
+     */
+    private void raceWithFills(Key key) {
+        boolean isSoft = random.chance(650);
+        int node = anyNode();
+        purge(
+                node,
+                new Purge(Purge.Target.KEYS, List.of(key.url()), isSoft),
+                _ -> {
+                    Origin origin = life.origin();
+                    origin.hold(key.number());
+                    origin.setDown(isSoft && !life.isCalm() && random.chance(400));
+                    probe(key);
+                    world.after(
+                            (plan.originMillis() + 30) * World.MILLI,
+                            () -> {
+                                String tag =
+                                        isSoft && !origin.isDown()
+                                                ? Origin.passingTag(origin.version(key))
+                                                : key.tag();
+                                origin.hold(-1);
+                                origin.setDown(false);
+                                purge(
+                                        node,
+                                        new Purge(Purge.Target.TAGS, List.of(tag), false),
+                                        _ -> probe(key));
+                            });
+                });
+    }
+
     private Purge anyPurge() {
         Key key = anyPage();
-        String url = "https://" + Key.HOST + key.path();
+        String url = key.url();
         boolean isSoft = random.chance(250);
         int draw = random.nextInt(100);
         if (draw < 45) {
@@ -169,7 +216,7 @@ final class Traffic {
         } else if (draw < 85) {
             return new Purge(
                     Purge.Target.TAGS,
-                    List.of(draw < 65 ? key.tag() : Origin.passingTag(draw)),
+                    List.of(draw < 65 ? key.tag() : Origin.passingTag(life.origin().version(key))),
                     isSoft);
         } else if (draw < 97) {
             return new Purge(
@@ -241,6 +288,9 @@ final class Traffic {
 
     private void write() {
         Key key = anyUpload();
+        for (int i = 0; i < 3; i++) {
+            readWithin(plan.leaseMillis(), anyNode(), key);
+        }
         if (key.equals(KEPT) || random.chance(600)) {
             put(anyNode(), key, _ -> {});
             return;

@@ -36,6 +36,8 @@ public final class LeaseTroubles {
         KILL_BRIEFLY,
         KILL_REPEATEDLY,
         LOSE_POWER,
+        SNAPSHOT_AND_RESTART,
+        MISS_A_SNAPSHOT,
         STOP,
         DRIFT,
         CLOCKS_APART,
@@ -112,6 +114,24 @@ public final class LeaseTroubles {
             case LOSE_POWER -> {
                 node.losePower();
                 within(leaseMillis, node::start);
+            }
+            case SNAPSHOT_AND_RESTART -> {
+                life.visitors().visit(node.id()).send(new ServerRequest.Snapshot(++lastId));
+                after(
+                        100,
+                        () -> {
+                            if (random.nextBoolean()) {
+                                node.losePower();
+                            } else {
+                                node.kill();
+                            }
+                            within(20, node::start);
+                        });
+            }
+            case MISS_A_SNAPSHOT -> {
+                node.kill();
+                after(3 * leaseMillis, () -> ask(new ServerRequest.Snapshot(++lastId)));
+                after(3 * leaseMillis + 100, node::start);
             }
             case STOP -> node.restartGracefully();
             case DRIFT -> node.drift(random.between(-MAX_SKEW_PERMILLE, MAX_SKEW_PERMILLE));
