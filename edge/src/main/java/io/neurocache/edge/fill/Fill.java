@@ -591,6 +591,7 @@ final class Fill implements OriginListener {
         if (initiator == null || running == null) {
             close(Fill::deliverNothing);
         } else if (head.status() == 200
+                && !running.isForUpload()
                 && Conditional.mayGetPartialResponse(request.head().fields())) {
             // The upstream request was for the whole object; the origin must evaluate the original.
             // Its response to that does not say why the object is not stored.

@@ -115,6 +115,20 @@ class UploadCopiesIT {
     }
 
     @Test
+    void anEdgeWithoutSpacePassesAnUploadOnWhateverTheRequestAsksFor() throws Exception {
+        start(LARGE, SMALL, LARGE);
+        edge(1).send("PUT", PATH, LONG);
+        assertTrue(LONG.equals(edge(2).get(PATH, "Range", "bytes=0-3").body()));
+
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("of the origin"))) {
+            Rule rule = Rule.of(Glob.of("**"), List.of(origin.address()));
+            edge(2).edge().replaceRoutes(new Routes(List.of(rule)));
+            assertTrue(LONG.equals(edge(2).get(PATH, "If-None-Match", "\"old\"").body()));
+            assertEquals(List.of(), origin.requests());
+        }
+    }
+
+    @Test
     void anUploadIsRejectedIfNoPeerHasSpace() throws Exception {
         start(LARGE, SMALL);
         edge(1).send("PUT", PATH, "old");
