@@ -131,8 +131,13 @@ final class Catalog {
         // A different body under the key: the former holders have another object.
         boolean isSame = known != null && known.object().hash().equals(placed.object().hash());
         CacheEntry before =
-                known != null && isSame ? known : CacheEntry.unknown(placed.key(), placed.object());
-        put(before.placed(placed.object(), member, index));
+                known != null && isSame && known.edges().length > 0
+                        ? known
+                        : CacheEntry.unknown(placed.key(), placed.object());
+        // An origin may have the body of an upload. That must not make the upload current again.
+        put(
+                before.placed(
+                        before.putIndex() > 0 ? before.object() : placed.object(), member, index));
     }
 
     /** Applies a client's PUT, which replaces all other copies. */

@@ -154,6 +154,24 @@ class CatalogTest {
     }
 
     @Test
+    void theSameBodyFromAnOriginDoesNotRenewAnUpload() {
+        put(3, 1, 1, "a");
+        CacheObject upload = entry("a").object();
+        CacheObject fetched = new CacheObject(upload.size(), upload.hash(), upload.expires() + 60);
+        PlacedObject placed = new PlacedObject(ByteString.utf8("a"), fetched);
+        catalog.place(4, new EdgeRequest.Place(0, 2, 3, List.of(placed), List.of()));
+        assertEquals(upload, entry("a").object());
+    }
+
+    @Test
+    void theSameBodyFromAnOriginDoesNotReviveAnUploadWhoseHoldersHaveLeft() {
+        put(3, 1, 1, "a");
+        catalog.setMembers(Configuration.of(List.of(2)));
+        place(4, 2, 3, 1, "a");
+        assertEquals(0, entry("a").putIndex());
+    }
+
+    @Test
     void aFullCatalogKeepsEveryUpload() {
         for (int i = 0; i < 150; i++) {
             put(1 + 2 * i, 1, 1, "upload" + i);
