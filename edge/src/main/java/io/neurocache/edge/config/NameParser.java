@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 public record NameParser(Routes routes, List<Integer> ports) {
     private static final String OBJECTS = "/cache/";
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    private static final Pattern ESCAPE = Pattern.compile("%[89A-F][0-9A-F]");
 
     /** What looks like a host, and not like a directory such as {@code v1.2}. */
     private static final Pattern HOST =
@@ -58,10 +59,19 @@ public record NameParser(Routes routes, List<Integer> ports) {
             throw new IllegalArgumentException(
                     "patterns are not supported: use a prefix, such as https://example.com/img/");
         }
-        if (CacheKey.isPage(text)) {
-            return List.of(ofUrl(text));
-        }
-        return text.startsWith("/") ? ofPath(encoded(text)) : ofHostOrKey(text);
+        List<String> names =
+                CacheKey.isPage(text)
+                        ? List.of(ofUrl(text))
+                        : text.startsWith("/") ? ofPath(encoded(text)) : ofHostOrKey(text);
+        return text.chars().allMatch(c -> c < 0x80) ? names : withLowerEscapes(names);
+    }
+
+    /** Browsers decode escapes in either case, and the links of WordPress have lower case. */
+    private static List<String> withLowerEscapes(List<String> names) {
+        Stream<String> lower =
+                names.stream()
+                        .map(name -> ESCAPE.matcher(name).replaceAll(m -> Tokens.lower(m.group())));
+        return Stream.concat(names.stream(), lower).distinct().toList();
     }
 
     /** Like {@link #parse}, for the start of names. It may end with {@code *} or {@code .*}. */
