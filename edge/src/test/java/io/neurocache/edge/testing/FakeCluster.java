@@ -124,6 +124,10 @@ public final class FakeCluster implements Cluster {
         refusal = outcome;
     }
 
+    boolean rejectsPurges() {
+        return refusal != null;
+    }
+
     /** Returns the purges that the edge has submitted. */
     public List<Purge> submitted() {
         return submitted;

@@ -91,6 +91,10 @@ public final class SharedCatalog {
                     long version,
                     List<Integer> others,
                     Consumer<Cluster.Outcome> answer) {
+                if (cluster instanceof FakeCluster fake && fake.rejectsPurges()) {
+                    cluster.purge(Purge.key(held.key()), answer);
+                    return;
+                }
                 Set<Integer> holders = new TreeSet<>(others);
                 holders.add(member);
                 long index = cluster.appliedIndex() + 1;
