@@ -247,6 +247,9 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         }
         long index = shared.resolver().confirm(outcome);
         StagedPuts.Result result = index == 0 ? StagedPuts.Result.STAGED : publish(staged, index);
+        if (!(outcome instanceof Outcome.Unknown)) {
+            report(result);
+        }
         staged.setAttended(false);
         shared.keyLocks().unlock(key);
         // A second node that has waited long for the entry may have dropped its copy.
@@ -273,7 +276,11 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private StagedPuts.Result publish(Staged staged, long index) {
         tellSecond(UploadStep.Kind.PUBLISH, index);
-        StagedPuts.Result result = shared.resolver().publish(staged, index);
+        return shared.resolver().publish(staged, index);
+    }
+
+    /** Reports an upload whose entry is committed, also if it is published later. */
+    private void report(StagedPuts.Result result) {
         if (result == StagedPuts.Result.SUPERSEDED) {
             shared.counters().superseded.increment();
         } else if (result != StagedPuts.Result.LOST) {
@@ -284,7 +291,6 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                             writer.written(), CacheObserver.FillInfo.CLIENT, micros);
             shared.observer().stored(key, CacheObserver.NO_ID, how);
         }
-        return result;
     }
 
     private void tellSecond(UploadStep.Kind kind, long index) {
