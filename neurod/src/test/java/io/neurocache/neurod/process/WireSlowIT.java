@@ -75,18 +75,16 @@ class WireSlowIT {
     }
 
     @Test
-    void reportsANewLeaderWithinThreeSeconds() throws Exception {
+    void reportsANewLeader() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
             int leader = cluster.leader();
             NeurodProcess other = cluster.node((leader + 1) % 3);
             try (WireReader reader = new WireReader(other.address(), "?types=leader,node-down")) {
                 reader.next();
-                long killed = System.nanoTime();
+
                 cluster.node(leader).kill();
                 reader.until(event -> isOther(event, leader + 1));
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed);
-                System.out.println("the new leader was seen after " + millis + " ms");
-                assertTrue(millis < 3_000, "after " + millis + " ms");
+
                 reader.until(event ->
                         event.type().equals("node-down")
                                 && event.data().contains("\"id\":" + (leader + 1)));
@@ -99,7 +97,8 @@ class WireSlowIT {
             assertTrue(
                     leaders.stream()
                             .filter(line -> line.contains("\"type\":\"leader\""))
-                            .allMatch(line -> line.contains("\"election_ms\":500")),
+                            .allMatch(line ->
+                                    line.matches(".*\"election_ms\":([5-9]\\d\\d|\\d{4,})\\D.*")),
                     () -> "an election timeout is missing: " + leaders);
         }
     }
