@@ -132,12 +132,28 @@ final class Attackers implements AutoCloseable {
         }
     }
 
-    /** Opens an HTTP/3 connection that asks for acknowledgments and gives none. */
+    /**
+     * Opens HTTP/3 connections that ask for acknowledgments and give none, until the node closes
+     * one or holds 140 MB. Pings that arrive together on one connection would get one ACK frame.
+     */
     void sendPings() throws InterruptedException, GeneralSecurityException {
-        var sender = new QuicFragments();
-        if (connectQuic(sender) != null) {
-            sender.ping(server);
-            fragments.add(sender);
+        List<QuicFragments> senders = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            var sender = new QuicFragments();
+            if (connectQuic(sender) != null) {
+                senders.add(sender);
+            }
+        }
+        fragments.addAll(senders);
+        for (int round = 0; round < 2_000; round++) {
+            for (QuicFragments sender : senders) {
+                sender.ping(server);
+            }
+            for (QuicFragments sender : senders) {
+                if (!sender.awaitAcknowledgment()) {
+                    return;
+                }
+            }
         }
     }
 

@@ -13,7 +13,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -32,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylog {
     private static final int PACKETS = 1_500;
-    private static final int PINGS = 60_000;
+
     private static final int FRAMES = 160;
     private static final int PACKETS_IN_FLIGHT = 20;
     private static final int HEADER_BYTES = 25;
 
+    private final Map<String, byte[]> derived = new HashMap<>();
     private final byte[] serverId = new byte[20];
     private final Semaphore acknowledgments = new Semaphore(0);
     private volatile byte[] secret = {};
@@ -97,18 +100,18 @@ final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylo
     }
 
     /**
-     * Sends 2.5 MB, or less if the server stops replying. The library keeps its ACK frames, which
-     * gaps in the packet numbers make large: 140 MB.
+     * Sends a PING. The library keeps its ACK frame, which gaps in the packet numbers make large.
      */
-    void ping(InetSocketAddress server) throws GeneralSecurityException, InterruptedException {
+    void ping(InetSocketAddress server) throws GeneralSecurityException {
         hasTakenOver = true;
-        for (int i = 0; i < PINGS; i++) {
-            packetNumber++;
-            send(new byte[] {0x01}, server);
-            if (!acknowledgments.tryAcquire(2, TimeUnit.SECONDS)) {
-                return;
-            }
-        }
+        packetNumber++;
+        acknowledgments.drainPermits();
+        send(new byte[] {0x01}, server);
+    }
+
+    /** Returns false if the server has stopped replying. */
+    boolean awaitAcknowledgment() throws InterruptedException {
+        return acknowledgments.tryAcquire(5, TimeUnit.SECONDS);
     }
 
     /** Sends CONNECTION_CLOSE. */
@@ -153,6 +156,13 @@ final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylo
 
     /** HKDF-Expand-Label (RFC 8446 §7.1). */
     private byte[] expand(String label, int length) throws GeneralSecurityException {
+        if (!derived.containsKey(label)) {
+            derived.put(label, derive(label, length));
+        }
+        return Objects.requireNonNull(derived.get(label)).clone();
+    }
+
+    private byte[] derive(String label, int length) throws GeneralSecurityException {
         byte[] name = ("tls13 " + label).getBytes(US_ASCII);
         ByteBuffer info = ByteBuffer.allocate(name.length + 4);
         info.putShort((short) length).put((byte) name.length).put(name);
