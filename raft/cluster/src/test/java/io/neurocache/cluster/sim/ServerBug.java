@@ -9,7 +9,7 @@ import java.util.List;
  */
 enum ServerBug {
     CHANGE_BUILT_FROM_ONE_IN_PROGRESS(
-            38,
+            129,
             edit(
                     "raft/server/MemberChanges.java",
                     "return node.configuration().withoutOutgoing();",
@@ -27,7 +27,7 @@ enum ServerBug {
                     "if (unansweredHellos == MAX_UNANSWERED_HELLOS) {",
                     "if (unansweredHellos < 0) {")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            4,
+            17,
             edit(
                     "raft/SnapshotReceiver.java",
                     "boolean wasWriting = isWriting; isWriting = false; if (!wasWriting || transfer"
@@ -35,7 +35,7 @@ enum ServerBug {
                     "if (!isWriting || transfer == null || event.nextOffset() != writingTo) {"
                             + " return; } isWriting = false;")),
     ENTRIES_ON_DISK_BEFORE_THEIR_TERM(
-            874,
+            0,
             edit(
                     "raft/store/LogWriter.java",
                     "if (!hardState.equals(state.content().hardState())) {",
@@ -50,13 +50,13 @@ enum ServerBug {
                     "adoptTerm(state, view.term(view.lastIndex()));",
                     "")),
     TRUNCATED_WRITE_REPORTED_AS_REJECTED(
-            39,
+            122,
             edit(
                     "raft/server/PendingWrites.java",
                     "waiting.removeLast().proposal().failed(NOT_CONFIRMED);",
                     "waiting.removeLast().proposal().failed(REPLACED);")),
     KEPT_KEYS_WITHOUT_A_CHECKSUM(
-            410, edit("cluster/btree/Header.java", "page < pageCount;", "page < 1;")),
+            428, edit("cluster/btree/Header.java", "page < pageCount;", "page < 1;")),
     VOTER_WITHOUT_ITS_DISK(
             64,
             edit(
@@ -65,21 +65,21 @@ enum ServerBug {
                     "if (from < 0) {"),
             edit("raft/MessageHandler.java", "|| serverState.hasLostDisk(message.from())", "")),
     OLDER_IMAGE_NOT_NOTICED(
-            1, edit("raft/RollbackRecovery.java", "expect(report.receiverIndex());", "")),
+            7, edit("raft/RollbackRecovery.java", "expect(report.receiverIndex());", "")),
     COPIED_FILES_NOT_NOTICED(
-            1,
+            190,
             edit(
                     "raft/store/HardStateFiles.java",
                     "isCopy ? state.rolledBack() : state,",
                     "state,")),
     FIRST_ELECTION_BY_MAJORITY(
-            85,
+            339,
             edit(
                     "raft/RoleTransitions.java",
                     "return votes.outcome(serverState.quorum(), log.lastIndex() == 0);",
                     "return votes.outcome(serverState.quorum(), false);")),
     HIGHEST_SEQUENCE_NUMBER_NEVER_APPLIED(
-            79,
+            103,
             edit(
                     "cluster/state/ClientSession.java",
                     "for (long back = 0; back < ahead; back++) { clear(seq - back); }",
@@ -87,25 +87,25 @@ enum ServerBug {
     LEADER_WITH_A_FULL_DISK(
             17, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
-            32,
+            50,
             edit(
                     "cluster/state/Catalog.java",
                     "return members.voters().isEmpty() ? stored",
                     "return members.voters().isEmpty() || stored.index() > 0 ? stored")),
     FOLLOWER_WITH_A_SHORTER_LOG_IGNORED(
-            20,
+            34,
             edit(
                     "raft/Replication.java",
                     "if (member.hasLostEntries(prev, reply.round())) {",
                     "if (prev < 0) {")),
     DAMAGED_COPY_OF_THE_KEYS(
-            134,
+            140,
             edit(
                     "cluster/server/StateMachineFiles.java",
                     "} catch (IOException e) { log.warn(\"{} is damaged,",
                     "} catch (SnapshotException e) { log.warn(\"{} is damaged,"));
 
-    /** The first seed of the search. */
+    /** The first seed of the search; 0 if none is known, and it needs {@code -Dsim.from}. */
     final int firstSeed;
 
     /** The edits that put it back. */

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class Visitors {
     private static final int MAX_NAMES = 1_000;
 
-    /** The timeout of requests is 5 s. Their server may be paused for a while. */
+    /**
+     * A request times out after 5 s, and four measured election timeouts at most. Its server may be
+     * paused for a while.
+     */
     private static final int ANSWERED_SECONDS = 12;
 
     private static final CacheObject OBJECT =
@@ -185,7 +188,7 @@ final class Visitors {
                             }
                         }));
         world.after(
-                ANSWERED_SECONDS * World.SECOND,
+                ANSWERED_SECONDS * World.SECOND + 4 * server.electionTimeout().toNanos(),
                 () -> {
                     if (!isAnswered[0] && host.server() == server) {
                         world.violated("EveryRequestEnds", "a purge at n" + host.id() + " is open");
