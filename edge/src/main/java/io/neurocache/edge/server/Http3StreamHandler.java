@@ -46,6 +46,7 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
     /** Sees the bytes of the stream as they leave and enter the QUIC library. */
     private final class RawBytes extends ChannelDuplexHandler {
         private final InputMeter meter;
+        private long takenBytes;
 
         RawBytes(InputMeter meter) {
             this.meter = meter;
@@ -63,7 +64,15 @@ final class Http3StreamHandler extends Http3RequestStreamInboundHandler {
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
             int bytes = bytes(message);
             ChannelPromise taken = promise.unvoid();
-            taken.addListener(_ -> buffers.written(taken.isSuccess() ? bytes : 0));
+            taken.addListener(_ -> {
+                if (taken.isSuccess()) {
+                    takenBytes += bytes;
+                    buffers.written(bytes);
+                } else if (takenBytes > 0) {
+                    buffers.canceled(takenBytes);
+                    takenBytes = 0;
+                }
+            });
             Futures.ignored(ctx.write(message, taken));
         }
 

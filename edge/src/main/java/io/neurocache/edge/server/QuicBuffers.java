@@ -103,6 +103,12 @@ final class QuicBuffers {
         }
     }
 
+    /** The client has canceled a stream, so the library has dropped up to so many unsent bytes. */
+    void canceled(long streamBytes) {
+        measure(System.nanoTime());
+        unsentBytes = Math.max(0, unsentBytes - streamBytes);
+    }
+
     /**
      * Returns whether a stream may write. If not, it gets an event when its writability changes.
      */

@@ -79,6 +79,17 @@ final class QuicMemoryTest {
     }
 
     @Test
+    void canceledOutputIsNoLongerCharged() {
+        var client = new Connection();
+        int written = client.writeUntilPaused();
+        long before = client.buffers.estimatedBytes();
+
+        client.buffers.canceled(written);
+
+        assertTrue(client.buffers.estimatedBytes() < before);
+    }
+
+    @Test
     void outputThatIsNeverSentPausesForAWhileAndStaysCharged() {
         var canceled = new Connection();
         int written = canceled.writeUntilPaused();
