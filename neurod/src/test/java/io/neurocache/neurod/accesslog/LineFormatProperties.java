@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.testing.EndedResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,9 +26,10 @@ class LineFormatProperties {
             @ForAll @CharRange(from = 0, to = 255) @StringLength(max = 40) String path,
             @ForAll @CharRange(from = 0, to = 255) @StringLength(max = 40) String agent)
             throws IOException {
-        String line = line(LineFormat.JSON, path.replace('?', 'q'), agent);
+        String target = path.replace('?', 'q');
+        String line = line(LineFormat.JSON, target, agent);
         JsonNode fields = MAPPER.readTree(line);
-        assertEquals(path.replace('?', 'q'), fields.get("uri").textValue());
+        assertEquals(UrlText.of(target), fields.get("uri").textValue());
         assertEquals(agent, fields.get("user_agent").textValue());
         assertEquals(line.length() - 1, line.indexOf('\n'));
     }
