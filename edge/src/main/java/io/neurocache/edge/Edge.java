@@ -3,12 +3,12 @@ package io.neurocache.edge;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.neurocache.base.Check;
 import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.client.OriginCounters;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginPool;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.PeerPool;
+import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Listener;
@@ -270,9 +270,14 @@ public final class Edge extends EdgeCore {
         return sockets.origins().stats(address);
     }
 
-    /** Returns the counters of the calls to all origins. */
-    public OriginCounters originCounters() {
+    /** Returns the counters of the connections to origins. */
+    public PoolCounters originCounters() {
         return sockets.origins().counters();
+    }
+
+    /** Returns the counters of the connections to peers. */
+    public PoolCounters peerCounters() {
+        return sockets.peers().counters();
     }
 
     /** Returns the counters of the HTTP servers. */

@@ -102,7 +102,7 @@ final class ConnectionPool {
         return pool.options().limits();
     }
 
-    OriginCounters counters() {
+    PoolCounters counters() {
         return pool.counters();
     }
 
@@ -147,7 +147,6 @@ final class ConnectionPool {
     }
 
     private void reuse(OriginConnection kept, FailoverCall failoverCall) {
-        counters().reused();
         slots.add(failoverCall);
         failoverCall.connected(kept);
     }
@@ -162,7 +161,6 @@ final class ConnectionPool {
             openings.put(failoverCall, connectAttempt);
             connectAttempt.start();
         } else {
-            counters().reused();
             failoverCall.connected(connection.newStream(failoverCall));
         }
     }
@@ -291,7 +289,7 @@ final class ConnectionPool {
 
     void opened(FailoverCall failoverCall, OriginConnection originConnection) {
         openings.remove(failoverCall);
-        counters().connected();
+        counters().connects.increment();
         if (http2) {
             load.setSpeaksHttp2(false);
         }
@@ -302,7 +300,7 @@ final class ConnectionPool {
     /** Serves the call and those for which a connection is being opened with the same one. */
     void opened(FailoverCall failoverCall, Http2OriginConnection connection) {
         openings.remove(failoverCall);
-        counters().connected();
+        counters().connects.increment();
         load.setSpeaksHttp2(true);
         shared.addFirst(connection);
         failoverCall.connected(connection.newStream(failoverCall));

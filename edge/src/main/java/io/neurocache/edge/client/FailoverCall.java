@@ -282,7 +282,7 @@ final class FailoverCall implements OriginCall {
         }
         ConnectionPool at = pool.at(address, usesHttp2());
         connections = at;
-        pool.counters().holding(isProbe ? 0 : 1);
+        pool.counters().holding.add(isProbe ? 0 : 1);
         at.acquire(this, fresh);
     }
 
@@ -438,9 +438,7 @@ final class FailoverCall implements OriginCall {
 
     private void fail(Kind kind, String detail) {
         finish();
-        if (!isProbe) {
-            pool.counters().failed(kind);
-        }
+
         OriginFailure failure = new OriginFailure(kind, address.hostAndPort(), detail);
         pool.failureLog().failed(failure);
         if (listener != null) {
@@ -462,7 +460,7 @@ final class FailoverCall implements OriginCall {
         if (connections != null) {
             connections.ended(this);
             connections = null;
-            pool.counters().holding(isProbe ? 0 : -1);
+            pool.counters().holding.add(isProbe ? 0 : -1);
         }
     }
 
@@ -572,7 +570,6 @@ final class FailoverCall implements OriginCall {
     /** Aborts a request whose body violates its announced length, and closes the connection. */
     private void abort(String detail) {
         close();
-        pool.counters().failed(Kind.CLOSED);
         OriginFailure failure = new OriginFailure(Kind.CLOSED, address.hostAndPort(), detail);
         OriginListener told = listener;
         if (told != null) {

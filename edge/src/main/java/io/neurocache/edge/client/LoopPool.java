@@ -37,7 +37,7 @@ final class LoopPool {
         return shared.options();
     }
 
-    OriginCounters counters() {
+    PoolCounters counters() {
         return shared.counters();
     }
 

@@ -37,7 +37,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             HostResolver names,
             HealthTracker health,
             LoadBalancer balancer,
-            OriginCounters counters,
+            PoolCounters counters,
             FailureLog failureLog,
             BufferBudget readAhead) {}
 
@@ -65,7 +65,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
                         new HostResolver(),
                         health,
                         new LoadBalancer(),
-                        new OriginCounters(),
+                        new PoolCounters(),
                         new FailureLog(),
                         new BufferBudget(MAX_READ_AHEAD_BYTES));
         for (EventExecutor each : group) {
@@ -98,7 +98,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             Caller caller,
             OriginListener listener) {
         FailoverCall failoverCall = call(loop, group, head, bodyLength, caller, listener);
-        shared.counters.called();
         probes.used(group);
         loop.execute(failoverCall::start);
         return failoverCall;
@@ -157,7 +156,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     }
 
     /** Returns the counters of this pool. */
-    public OriginCounters counters() {
+    public PoolCounters counters() {
         return shared.counters;
     }
 

@@ -108,7 +108,7 @@ final class PeerCall implements BodylessCall {
             return;
         }
         repeated = true;
-        pool.counters().repeated();
+        pool.counters().repeats.increment();
         acquire();
     }
 

@@ -159,7 +159,7 @@ final class PeerLink {
     void opened(PeerConnection connection) {
         opening = null;
         current = connection;
-        pool.counters().connected();
+        pool.counters().connects.increment();
         if (closed) {
             connection.retire();
         } else {
@@ -170,7 +170,7 @@ final class PeerLink {
     void openFailed(Kind kind, String detail) {
         opening = null;
         left();
-        pool.counters().connectFailed();
+        pool.counters().failedConnects.increment();
         if (closed) {
             return;
         }

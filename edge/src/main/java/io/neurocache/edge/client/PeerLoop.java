@@ -35,7 +35,7 @@ final class PeerLoop {
         return shared.options();
     }
 
-    PeerCounters counters() {
+    PoolCounters counters() {
         return shared.counters();
     }
 

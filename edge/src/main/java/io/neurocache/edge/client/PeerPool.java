@@ -37,7 +37,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
             @Nullable PeerTls trust,
             HostResolver names,
             PeerTracker tracker,
-            PeerCounters counters) {}
+            PoolCounters counters) {}
 
     private final Shared shared;
 
@@ -70,7 +70,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
                         Quic.isAvailable() ? new PeerTls(clock) : null,
                         new HostResolver(),
                         new PeerTracker(options.backOff(), System::nanoTime),
-                        new PeerCounters());
+                        new PoolCounters());
         for (EventExecutor each : group) {
             if (each instanceof EventLoop loop) {
                 loops.put(loop, new PeerLoop(loop, shared));
@@ -122,7 +122,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
     }
 
     /** Returns the counters of this pool. */
-    public PeerCounters counters() {
+    public PoolCounters counters() {
         return shared.counters;
     }
 

@@ -162,7 +162,7 @@ class FairSharesIT {
         Socket slow =
                 send(connect(0), "POST /form", "Expect: 100-continue\r\nContent-Length: 4\r\n\r\n");
         assertTrue(readHead(slow).startsWith("HTTP/1.1 100"));
-        assertEquals(0, rig.edge().originCounters().calls());
+        assertEquals(0, rig.edge().originCounters().holding.sum());
 
         slow.getOutputStream().write("body".getBytes(ISO_8859_1));
         assertTrue(readHead(slow).startsWith("HTTP/1.1 200"));
@@ -358,7 +358,7 @@ class FairSharesIT {
         String smuggled = "GET /mine.js HTTP/1.1\r\nX-Rest: ";
         String rest = "Content-Length: " + smuggled.length() + "\r\n\r\n" + smuggled;
         readHead(send(connect(0), method + " /empty", rest));
-        Await.until(() -> rig.edge().originCounters().holding() == 0, () -> "still running");
+        Await.until(() -> rig.edge().originCounters().holding.sum() == 0, () -> "still running");
 
         assertEquals("content of /app.js", rig.get("/app.js").body());
     }

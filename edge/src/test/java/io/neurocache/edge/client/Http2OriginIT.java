@@ -106,7 +106,7 @@ class Http2OriginIT {
         try (OriginRig own = OriginRig.with(OriginOptions.defaults().withPooling(old))) {
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
-            assertEquals(2, own.counters().connects());
+            assertEquals(2, own.counters().connects.sum());
         }
     }
 
@@ -140,7 +140,7 @@ class Http2OriginIT {
             calls.forEach(call -> assertEquals("released", call.await().text()));
             calls.clear();
         }
-        assertEquals(2, rig.counters().connects());
+        assertEquals(2, rig.counters().connects.sum());
     }
 
     @Test
@@ -195,7 +195,7 @@ class Http2OriginIT {
         assertTrue(passed < 5L * MANY / 2, () -> passed + " bytes were sent to paused calls");
         paused.forEach(call -> call.with(OriginCall::resume).await());
         assertEquals(6L * MANY, origin.handler.bytesPassed.get());
-        assertEquals(1, rig.counters().connects());
+        assertEquals(1, rig.counters().connects.sum());
     }
 
     @ParameterizedTest

@@ -92,9 +92,8 @@ class OriginExchangeIT {
                 assertEquals("x", rig.get(origin.address(), "/" + i).text());
             }
             assertEquals(1, origin.connections());
-            assertEquals(1, rig.counters().connects());
-            assertEquals(4, rig.counters().reuses());
-            assertEquals(5, rig.counters().calls());
+            assertEquals(1, rig.counters().connects.sum());
+            assertEquals(5, rig.pool().stats(origin.address()).calls());
         }
     }
 

@@ -65,7 +65,8 @@ class OriginFailoverIT {
         RecordedCall call = rig.send(OriginRig.group(first, last), GET).await();
         assertEquals(Kind.UNREACHABLE, call.kind());
         assertEquals(last.hostAndPort(), call.failure().origin());
-        assertEquals(1, rig.counters().failures(Kind.UNREACHABLE));
+        assertEquals(1, rig.pool().stats(first).calls(OriginStats.Result.CONNECT));
+        assertEquals(1, rig.pool().stats(last).calls(OriginStats.Result.CONNECT));
     }
 
     @Test

@@ -49,7 +49,9 @@ class OriginFailuresIT {
             OriginGroup group = deadlines.apply(origin.address());
             RecordedCall call = rig.send(group, OriginRig.get("/")).await();
             assertEquals(1, origin.connections(), "a single origin gets a request only once");
-            assertTrue(rig.counters().failures(call.kind()) > 0);
+            assertEquals(
+                    1,
+                    rig.pool().stats(origin.address()).calls(OriginStats.Result.of(call.kind())));
             return call;
         }
     }

@@ -31,7 +31,6 @@ class OriginLoadIT {
                 assertEquals(Integer.toString(1000 + i), calls.get(i).await().text());
             }
             assertTrue(origin.connections() <= 256, () -> origin.connections() + " connections");
-            assertEquals(CALLS, rig.counters().connects() + rig.counters().reuses());
         }
     }
 

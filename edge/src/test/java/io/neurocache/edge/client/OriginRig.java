@@ -109,7 +109,7 @@ final class OriginRig implements AutoCloseable {
         return pool;
     }
 
-    OriginCounters counters() {
+    PoolCounters counters() {
         return pool.counters();
     }
 

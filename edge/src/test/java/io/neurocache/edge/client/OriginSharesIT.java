@@ -3,7 +3,6 @@ package io.neurocache.edge.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
@@ -62,7 +61,7 @@ class OriginSharesIT {
     void close() {
         finish.release(10_000);
         calls.forEach(call -> call.with(OriginCall::cancel));
-        OriginRig.await("nothing is held", () -> rig.counters().holding() == 0);
+        OriginRig.await("nothing is held", () -> rig.counters().holding.sum() == 0);
         rig.close();
         origin.close();
     }
@@ -80,7 +79,7 @@ class OriginSharesIT {
     }
 
     private long overloaded() {
-        return rig.counters().failures(Kind.OVERLOADED);
+        return rig.pool().stats(origin.address()).calls(OriginStats.Result.OVERLOADED);
     }
 
     @ParameterizedTest
@@ -192,8 +191,8 @@ class OriginSharesIT {
             awaitArrived(i);
             call.with(OriginCall::cancel);
         }
-        assertEquals(CONNECTIONS, rig.counters().holding());
+        assertEquals(CONNECTIONS, rig.counters().holding.sum());
         finish.release(CONNECTIONS);
-        OriginRig.await("the slots are free", () -> rig.counters().holding() == 0);
+        OriginRig.await("the slots are free", () -> rig.counters().holding.sum() == 0);
     }
 }

@@ -52,7 +52,7 @@ class PeerFailuresSlowIT {
             PeerFetch second = rig.fetch(refusing).get("/bytes/1").await();
             assertTrue(
                     second.failure().detail().startsWith("it failed recently"), second::toString);
-            assertEquals(1, rig.pool().counters().failedConnects());
+            assertEquals(1, rig.pool().counters().failedConnects.sum());
         }
     }
 
@@ -78,7 +78,7 @@ class PeerFailuresSlowIT {
             for (PeerFetch each : all) {
                 assertEquals("no connection within 300 ms", each.await().failure().detail());
             }
-            assertEquals(1, rig.pool().counters().failedConnects());
+            assertEquals(1, rig.pool().counters().failedConnects.sum());
         }
     }
 
@@ -126,7 +126,7 @@ class PeerFailuresSlowIT {
             assertEquals(Kind.TRUNCATED, fetch.failure().kind());
             assertTrue(fetch.failure().detail().contains("reset"), fetch::toString);
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
-            assertEquals(1, rig.pool().counters().connects());
+            assertEquals(1, rig.pool().counters().connects.sum());
         }
     }
 
@@ -218,8 +218,8 @@ class PeerFailuresSlowIT {
             PeerFetch fetch = rig.fetch(at(relay.port())).get("/bytes/5").await();
             assertEquals(200, fetch.status(), fetch::toString);
             assertEquals(1, back.site.requests.get());
-            assertEquals(1, rig.pool().counters().repeats());
-            assertEquals(2, rig.pool().counters().connects());
+            assertEquals(1, rig.pool().counters().repeats.sum());
+            assertEquals(2, rig.pool().counters().connects.sum());
         }
     }
 
@@ -263,7 +263,7 @@ class PeerFailuresSlowIT {
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
             PeerRig.await("the close", () -> peer.server.counters().connectionsOpen() == 0);
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
-            assertEquals(2, rig.pool().counters().connects());
+            assertEquals(2, rig.pool().counters().connects.sum());
         }
     }
 
@@ -301,7 +301,7 @@ class PeerFailuresSlowIT {
             assertEquals(3, next.await().received(), next::toString);
             assertEquals(2, peer.site.requests.get());
             assertFalse(connecting.isOver() || waiting.isOver());
-            assertEquals(1, rig.pool().counters().connects());
+            assertEquals(1, rig.pool().counters().connects.sum());
         }
     }
 

@@ -126,7 +126,7 @@ class PeerFetchSlowIT {
             PeerFetch fetch = fetches.get(i).await();
             assertEquals(Pattern.sum(Pattern.of(100_000 + i)), fetch.sum(), fetch::toString);
         }
-        assertEquals(1, rig.pool().counters().connects());
+        assertEquals(1, rig.pool().counters().connects.sum());
     }
 
     @Test
@@ -141,7 +141,7 @@ class PeerFetchSlowIT {
         PeerRig.await("the others", () -> peer.site.heldCount() == 50);
         peer.site.release();
         held.forEach(each -> assertEquals(404, each.await().status(), each::toString));
-        assertEquals(1, rig.pool().counters().connects());
+        assertEquals(1, rig.pool().counters().connects.sum());
     }
 
     @Test
@@ -171,6 +171,6 @@ class PeerFetchSlowIT {
         PeerFetch fetch = rig.fetch(address).get("/bytes/" + MIB).await();
         assertEquals(Pattern.sum(Pattern.of(MIB)), fetch.sum(), fetch::toString);
         PeerRig.await("the peer to notice", () -> peer.site.broken.get() == 300);
-        assertEquals(2, rig.pool().counters().connects(), "one per 256 aborted streams");
+        assertEquals(2, rig.pool().counters().connects.sum(), "one per 256 aborted streams");
     }
 }

@@ -307,8 +307,8 @@ public final class EdgeRig implements AutoCloseable {
                     () -> edge.inspector().inUse().equals(CacheInspector.InUse.NOTHING),
                     () -> "left over: " + edge.inspector().inUse());
             Await.until(
-                    () -> edge.originCounters().holding() == 0,
-                    () -> "calls to origins left over: " + edge.originCounters().holding());
+                    () -> edge.originCounters().holding.sum() == 0,
+                    () -> "calls to origins left over: " + edge.originCounters().holding.sum());
         } finally {
             edge.close();
         }

@@ -241,7 +241,7 @@ public final class VirtualEdge implements AutoCloseable {
             // Not after a timeout, which would release what has leaked.
             time.settle();
             assertEquals(CacheInspector.InUse.NOTHING, edge.inspector().inUse());
-            assertEquals(0, origins.counters().holding(), "calls to origins left over");
+            assertEquals(0, origins.counters().holding.sum(), "calls to origins left over");
         } finally {
             origins.close();
             peers.close();

@@ -334,6 +334,26 @@ public final class NodeMetrics implements AutoCloseable {
         all.add(
                 Metric.gauge(
                         "cache", "peers", "Peers that this edge fetches from.", edge.peerCount()));
+        cache.counter(
+                "origin_connects",
+                "Connections opened to origins.",
+                edge.originCounters().connects);
+        all.add(
+                Metric.gauge(
+                        "cache",
+                        "origin_calls",
+                        "Requests to origins in progress.",
+                        edge.originCounters().holding.sum()));
+        cache.counter(
+                "peer_connects", "Connections opened to peers.", edge.peerCounters().connects);
+        cache.counter(
+                "peer_connects_failed",
+                "Connections to peers that could not be opened.",
+                edge.peerCounters().failedConnects);
+        cache.counter(
+                "peer_retries",
+                "Requests sent again because a peer had not processed them.",
+                edge.peerCounters().repeats);
         cache.counter("peer_calls", "Requests sent to peers.", counters.peerCalls);
         cache.counter("peer_failures", "Requests to peers that failed.", counters.peerFailures);
         cache.counter("peer_fills", "Objects fetched from peers.", counters.peerFills);
