@@ -8,16 +8,10 @@ import java.util.stream.Collectors;
 public enum Eviction {
     /** Evicts the least recently used object. */
     LRU(PolicyKind.LRU),
-    /** SIEVE: evicts the oldest object that was not requested since the hand last passed it. */
-    SIEVE(PolicyKind.SIEVE),
     /** S3-FIFO: a small queue for new objects, a main queue, and a ghost queue of evicted keys. */
     S3FIFO(PolicyKind.S3FIFO),
-    /** W-TinyLFU: an admission window, then a main region ordered by frequency. */
-    TINYLFU(PolicyKind.TINYLFU),
     /** Greedy-Dual-Size-Frequency: evicts large, rarely requested objects first. */
     GDSF(PolicyKind.GDSF),
-    /** ARC: balances recency and frequency by the hits that each would have gained. */
-    ARC(PolicyKind.ARC),
     /** Evicts the object with the lowest value, learned from the times between requests. */
     LEARNED(PolicyKind.LEARNED),
     /**

@@ -71,9 +71,7 @@ public final class EvictionManager {
         GroupWeights weights = new GroupWeights();
         Policy policy =
                 eviction.kind()
-                        .create(
-                                new PolicyConfig(
-                                        slabBytes, false, objective.objective(), 1, weights));
+                        .create(new PolicyConfig(slabBytes, objective.objective(), 1, weights));
         if (policy instanceof LearningPolicy learning) {
             restore(learning);
         }

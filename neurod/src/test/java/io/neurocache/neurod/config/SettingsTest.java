@@ -221,8 +221,8 @@ final class SettingsTest {
                 List.of(
                         "origins.yaml:1:1: unknown key \"x\"",
                         "--slab-size: \"1m\": must be between 8MiB and 256GiB",
-                        "--eviction: \"clock\": unknown eviction policy; accepted: lru, sieve,"
-                                + " s3fifo, tinylfu, gdsf, arc, learned",
+                        "--eviction: \"clock\": unknown eviction policy; accepted: lru, s3fifo,"
+                                + " gdsf, learned",
                         "--edge-listen: \"8080\": no port",
                         "--tls-cert: requires --tls-key",
                         "--limit: \"idle\": must be KEY=VALUE",

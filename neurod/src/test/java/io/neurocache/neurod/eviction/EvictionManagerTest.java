@@ -106,7 +106,7 @@ class EvictionManagerTest {
     private static int busyObjectsKept(String time) {
         Clock clock = Clock.fixed(Instant.parse("2026-01-01T" + time + ":00Z"), ZoneOffset.UTC);
         GroupWeights weights = new GroupWeights();
-        PolicyConfig config = new PolicyConfig(SLAB_BYTES, false, Objective.HITS, 1, weights);
+        PolicyConfig config = new PolicyConfig(SLAB_BYTES, Objective.HITS, 1, weights);
         PolicyEviction policy =
                 new PolicyEviction(
                         new MapWords(),
@@ -179,7 +179,7 @@ class EvictionManagerTest {
 
     @Test
     void savesNothingForAFixedPolicy() {
-        for (Eviction eviction : new Eviction[] {Eviction.LRU, Eviction.SIEVE}) {
+        for (Eviction eviction : new Eviction[] {Eviction.LRU, Eviction.S3FIFO}) {
             EvictionManager manager = manager(eviction);
             manager.save();
             manager.open(new MapWords());

@@ -62,7 +62,7 @@ class PolicyEvictionProperties {
 
     @Test
     void ignoresABufferedHitOfARemovedObject() {
-        PolicyEviction eviction = eviction(PolicyKind.SIEVE, 1_000);
+        PolicyEviction eviction = eviction(PolicyKind.LRU, 1_000);
         eviction.added(1, 1, 10);
         eviction.added(2, 2, 10);
         eviction.hit(1);

@@ -31,7 +31,7 @@ class EvictionSlowIT {
     @TempDir Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"s3fifo", "tinylfu", "gdsf", "arc", "sieve"})
+    @ValueSource(strings = {"lru", "s3fifo", "gdsf"})
     void evictsUnderContinuousLoad(String policy) throws Exception {
         overfill(folder, policy);
     }

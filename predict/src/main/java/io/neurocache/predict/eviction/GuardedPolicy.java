@@ -216,11 +216,7 @@ final class GuardedPolicy implements LearningPolicy {
             LearnedPolicy shadow =
                     new LearnedPolicy(
                             new PolicyConfig(
-                                    share,
-                                    config.unitSizes(),
-                                    config.objective(),
-                                    config.seed(),
-                                    config.weights()));
+                                    share, config.objective(), config.seed(), config.weights()));
             shadow.trainer().learnFrom(learned.trainer());
             learnedShadow = new ShadowCache(shadow, share);
         }

@@ -6,22 +6,20 @@ import io.neurocache.base.Check;
  * Configuration of a policy.
  *
  * @param capacity of the cache in bytes, or in objects if all have a size of 1
- * @param unitSizes whether all objects have a size of 1
  * @param objective what to maximize
  * @param seed of all random choices: the same seed and calls give the same result
  * @param weights of groups of objects; the creator may change them at any time, on the thread of
  *     the policy
  */
-public record PolicyConfig(
-        long capacity, boolean unitSizes, Objective objective, long seed, GroupWeights weights) {
+public record PolicyConfig(long capacity, Objective objective, long seed, GroupWeights weights) {
     /** Validates the capacity. */
     public PolicyConfig {
         Check.argument(capacity > 0, "capacity must be positive", capacity);
     }
 
     /** Creates the configuration of a cache whose objects all weigh the same. */
-    public PolicyConfig(long capacity, boolean unitSizes, Objective objective, long seed) {
-        this(capacity, unitSizes, objective, seed, new GroupWeights());
+    public PolicyConfig(long capacity, Objective objective, long seed) {
+        this(capacity, objective, seed, new GroupWeights());
     }
 
     /** Creates the configuration of a cache that maximizes hits. */
@@ -31,6 +29,6 @@ public record PolicyConfig(
 
     /** Creates the configuration of a cache with objects of different sizes. */
     public PolicyConfig(long capacity, Objective objective) {
-        this(capacity, false, objective, 1);
+        this(capacity, objective, 1);
     }
 }

@@ -2,28 +2,13 @@ package io.neurocache.predict.eviction;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SplittableRandom;
 
 /** The eviction policies, with their names on the command line. */
 public enum PolicyKind {
     /** Least recently used. */
     LRU("lru"),
-    /** First in, first out. */
-    FIFO("fifo"),
-    /** Least frequently used. */
-    LFU("lfu"),
-    /** SIEVE. */
-    SIEVE("sieve"),
     /** S3-FIFO. */
     S3FIFO("s3fifo"),
-    /** 2Q. */
-    TWO_Q("2q"),
-    /** Adaptive replacement. */
-    ARC("arc"),
-    /** Low inter-reference recency set. */
-    LIRS("lirs"),
-    /** W-TinyLFU with an adaptive window. */
-    TINYLFU("tinylfu"),
     /** Greedy dual, size and frequency. */
     GDSF("gdsf"),
     /**
@@ -57,19 +42,9 @@ public enum PolicyKind {
 
     /** Creates a policy for an empty cache. */
     public Policy create(PolicyConfig config) {
-        long capacity = config.capacity();
         return switch (this) {
             case LRU -> new LruPolicy();
-            case FIFO -> new FifoPolicy();
-            case LFU -> new LfuPolicy();
-            case SIEVE -> new SievePolicy();
-            case S3FIFO -> new S3FifoPolicy(capacity);
-            case TWO_Q -> new TwoQPolicy(capacity);
-            case ARC -> new ArcPolicy(capacity);
-            case LIRS -> new LirsPolicy(capacity);
-            case TINYLFU ->
-                    new TinyLfuPolicy(
-                            capacity, config.unitSizes(), new SplittableRandom(config.seed()));
+            case S3FIFO -> new S3FifoPolicy(config.capacity());
             case GDSF -> new GdsfPolicy();
             case LEARNED -> new GuardedPolicy(config);
             case UNGUARDED -> new LearnedPolicy(config);

@@ -53,7 +53,7 @@ class LearnedPolicyTest {
     @Test
     void theWeightOfAGroupAppliesAsLongAsItIsSet() {
         GroupWeights weights = new GroupWeights();
-        PolicyConfig config = new PolicyConfig(CAPACITY, true, Objective.HITS, 1, weights);
+        PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1, weights);
         Cache cache = new Cache(PolicyKind.LEARNED.create(config));
         assertEquals(CAPACITY / 4, keptOfAGroup(cache), CAPACITY / 10);
         weights.set(7, 32);
@@ -121,8 +121,7 @@ class LearnedPolicyTest {
     /** Two billion requests would take an hour, so the counter is set. */
     @Test
     void objectsNoLongerRequestedAreEvictedAtAnyAge() throws ReflectiveOperationException {
-        LearnedPolicy policy =
-                new LearnedPolicy(new PolicyConfig(CAPACITY, true, Objective.HITS, 1));
+        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(CAPACITY, Objective.HITS, 1));
         Cache cache = new Cache(policy);
         for (int i = 0; i < 20_000; i++) {
             cache.request(i % 2 == 0 ? random.nextInt(150) : 1_000 + i, 1);
@@ -158,7 +157,7 @@ class LearnedPolicyTest {
     }
 
     private static Policy policy(Objective objective) {
-        return PolicyKind.LEARNED.create(new PolicyConfig(CAPACITY, true, objective, 1));
+        return PolicyKind.LEARNED.create(new PolicyConfig(CAPACITY, objective, 1));
     }
 
     private static long hash(long key) {

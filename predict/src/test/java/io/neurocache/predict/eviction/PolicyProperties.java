@@ -3,11 +3,10 @@ package io.neurocache.predict.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
 /** Properties of every policy. */
@@ -42,12 +41,10 @@ class PolicyProperties {
     }
 
     @Property(tries = 40)
-    void simplePoliciesMatchTheirNaiveVersions(
-            @ForAll("simple") PolicyKind kind,
-            @ForAll long seed,
-            @ForAll @IntRange(min = 1, max = 30) int room) {
-        PolicyDriver real = new PolicyDriver(kind, room, seed, false);
-        PolicyDriver naive = new PolicyDriver(NaivePolicies.of(kind), room, seed, false);
+    void lruMatchesItsNaiveVersion(
+            @ForAll long seed, @ForAll @IntRange(min = 1, max = 30) int room) {
+        PolicyDriver real = new PolicyDriver(PolicyKind.LRU, room, seed, false);
+        PolicyDriver naive = new PolicyDriver(new NaiveLru(), room, seed, false);
         for (int i = 0; i < 1_000; i++) {
             real.step();
             naive.step();
@@ -82,8 +79,38 @@ class PolicyProperties {
         assertEquals(Policy.NONE, policy.victim());
     }
 
-    @Provide
-    Arbitrary<PolicyKind> simple() {
-        return Arbitraries.of(PolicyKind.LRU, PolicyKind.FIFO, PolicyKind.LFU, PolicyKind.SIEVE);
+    /** An obviously correct LRU. */
+    private static final class NaiveLru implements Policy {
+        private final SequencedSet<Integer> oldestFirst = new LinkedHashSet<>();
+
+        @Override
+        public boolean admit(long hash, long bytes) {
+            return true;
+        }
+
+        @Override
+        public void added(int id, long hash, long bytes) {
+            oldestFirst.addLast(id);
+        }
+
+        @Override
+        public void hit(int id) {
+            oldestFirst.addLast(id);
+        }
+
+        @Override
+        public void removed(int id) {
+            oldestFirst.remove(id);
+        }
+
+        @Override
+        public int victim() {
+            return oldestFirst.isEmpty() ? NONE : oldestFirst.getFirst();
+        }
+
+        @Override
+        public void setCapacity(long bytes) {
+            // The order does not depend on the capacity.
+        }
     }
 }

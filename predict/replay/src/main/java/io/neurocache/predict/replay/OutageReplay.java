@@ -260,8 +260,7 @@ public final class OutageReplay {
             PolicyKind kind, long slabBytes, Weights weights, int from, int to, long seed) {
         long capacity = Math.max(1, slabBytes >> halvings);
         GroupWeights groupWeights = new GroupWeights();
-        PolicyConfig config =
-                new PolicyConfig(capacity, !trace.sized(), Objective.HITS, seed, groupWeights);
+        PolicyConfig config = new PolicyConfig(capacity, Objective.HITS, seed, groupWeights);
         PolicySimulation cache =
                 new PolicySimulation(
                         trace, kind.create(config), capacity, _ -> 1, key -> groups[key]);

@@ -72,8 +72,7 @@ public sealed interface ReplayPolicy {
         @Override
         public List<Simulation> simulations(Trace trace, long capacity, ReplayOptions options) {
             Goal goal = options.goal();
-            PolicyConfig config =
-                    new PolicyConfig(capacity, !trace.sized(), goal.objective(), options.seed());
+            PolicyConfig config = new PolicyConfig(capacity, goal.objective(), options.seed());
             return List.of(
                     new PolicySimulation(
                             trace,
@@ -83,7 +82,7 @@ public sealed interface ReplayPolicy {
         }
     }
 
-    /** Caffeine, the model for our W-TinyLFU. */
+    /** The Caffeine library, whose policy is W-TinyLFU. */
     record CaffeineReference() implements ReplayPolicy {
         @Override
         public String label() {

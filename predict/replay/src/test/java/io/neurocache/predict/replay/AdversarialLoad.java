@@ -49,7 +49,7 @@ final class AdversarialLoad {
     }
 
     static PolicySimulation simulation(Trace trace, PolicyKind kind, long capacity) {
-        PolicyConfig config = new PolicyConfig(capacity, !trace.sized(), Objective.HITS, 1);
+        PolicyConfig config = new PolicyConfig(capacity, Objective.HITS, 1);
         return new PolicySimulation(trace, kind.create(config), capacity);
     }
 

@@ -44,7 +44,7 @@ class AnswerTest {
                         Optional.empty(),
                         List.of(),
                         sizes.isEmpty() ? List.of() : List.of(CacheSize.parse(sizes)),
-                        ReplayPolicy.parse("lru,fifo"),
+                        ReplayPolicy.parse("lru,gdsf"),
                         goal,
                         Prices.parse(prices),
                         1,
@@ -70,7 +70,7 @@ class AnswerTest {
                 answer);
         assertTrue(
                 answer.contains(
-                        "With a cache of 64 MiB, lru would have served 99.0 % of the requests, fifo"
+                        "With a cache of 64 MiB, lru would have served 99.0 % of the requests, gdsf"
                                 + " 99.0 %."),
                 answer);
         assertTrue(
@@ -92,7 +92,7 @@ class AnswerTest {
         assertTrue(
                 answer.contains(
                         "best for your money: 12.59 a month for cache and origins with lru,"
-                                + " 12.59 with fifo, 1258.55 without a cache."),
+                                + " 12.59 with gdsf, 1258.55 without a cache."),
                 answer);
     }
 

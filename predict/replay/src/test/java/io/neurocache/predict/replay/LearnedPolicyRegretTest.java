@@ -19,7 +19,7 @@ class LearnedPolicyRegretTest {
     private static final int WINDOW = 5_000;
 
     private static final PolicyKind[] HEURISTICS = {
-        PolicyKind.LRU, PolicyKind.SIEVE, PolicyKind.S3FIFO, PolicyKind.TINYLFU, PolicyKind.GDSF
+        PolicyKind.LRU, PolicyKind.S3FIFO, PolicyKind.GDSF
     };
 
     @ParameterizedTest
@@ -42,7 +42,7 @@ class LearnedPolicyRegretTest {
 
     /** Returns the hits per window of the trace. */
     private static long[] hits(Trace trace, PolicyKind kind) {
-        PolicyConfig config = new PolicyConfig(CAPACITY, true, Objective.HITS, 1);
+        PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
         Simulation simulation = new PolicySimulation(trace, kind.create(config), CAPACITY);
         long[] hits = new long[REQUESTS / WINDOW];
         for (int i = 0; i < REQUESTS; i++) {

@@ -111,7 +111,7 @@ class ReplayMainTest {
                         "--sizes",
                         "300",
                         "--policies",
-                        "lru,sieve",
+                        "lru,s3fifo",
                         "--plot",
                         plot.toString()));
         assertTrue(Files.readString(plot).startsWith("<svg"));

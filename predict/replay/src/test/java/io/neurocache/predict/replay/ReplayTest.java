@@ -87,7 +87,7 @@ class ReplayTest {
         assertEquals(
                 Replay.OK,
                 Replay.run(
-                        options("lru,fifo,belady", ReplayOutput.TABLE, Optional.of(plot)),
+                        options("lru,gdsf,belady", ReplayOutput.TABLE, Optional.of(plot)),
                         new PrintStream(new ByteArrayOutputStream()),
                         new PrintStream(err),
                         _ -> {}));

@@ -25,7 +25,7 @@ class WarmRestartTest {
     @TempDir Path folder = Path.of("");
 
     private static LearningPolicy policy() {
-        PolicyConfig config = new PolicyConfig(CAPACITY, true, Objective.HITS, 1);
+        PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
         return (LearningPolicy) PolicyKind.LEARNED.create(config);
     }
 
