@@ -24,12 +24,6 @@ public final class Replay {
     /** Exit code if a trace could not be read or a plot could not be written. */
     public static final int FAILED = 1;
 
-    /** Number of points of a curve of hits over time. */
-    static final int CURVE_POINTS = 200;
-
-    /** Number of requests in a synthetic trace. */
-    private static final int SYNTHETIC_REQUESTS = 200_000;
-
     private final ReplayOptions options;
     private final PrintStream out;
     private final PrintStream err;
@@ -75,28 +69,18 @@ public final class Replay {
     }
 
     private void run() throws IOException {
-        List<Trace> traces = new ArrayList<>();
-        if (!options.files().isEmpty()) {
-            traces.addAll(
-                    TraceReader.readAll(
-                            options.files(), options.logFormat().orElse(null), progress));
-        }
+        List<Trace> traces =
+                TraceReader.readAll(options.files(), options.logFormat().orElse(null), progress);
         List<ReplayRow> rows = new ArrayList<>();
         for (Trace trace : traces) {
             rows.addAll(rows(trace));
-        }
-        for (SyntheticLoad load : options.loads()) {
-            rows.addAll(rows(load.trace(SYNTHETIC_REQUESTS, options.seed())));
         }
         if (options.output() != ReplayOutput.TABLE) {
             ReplayReport.write(options.output(), rows, out);
         }
         Optional<Path> plot = options.plot();
         if (plot.isPresent()) {
-            boolean oneSize = rows.stream().mapToLong(ReplayRow::capacity).distinct().count() == 1;
-            Files.writeString(
-                    plot.get(),
-                    oneSize ? RegretPlot.svg(rows) : SizePlot.svg(rows, options.goal()));
+            Files.writeString(plot.get(), SizePlot.svg(rows, options.goal()));
         }
     }
 
@@ -161,29 +145,22 @@ public final class Replay {
     }
 
     private ReplayRow row(Trace trace, Run run, long capacity, Simulation simulation) {
-        List<Long> curve = new ArrayList<>(CURVE_POINTS);
         int requests = trace.requests();
         long hits = 0;
         double hitBytes = 0;
         double bytes = 0;
         double hitMillis = 0;
         double millis = 0;
-        int from = 0;
         long start = System.nanoTime();
-        for (int point = 0; point < CURVE_POINTS; point++) {
-            int to = (int) ((long) requests * (point + 1) / CURVE_POINTS);
-            for (int i = from; i < to; i++) {
-                int key = trace.key(i);
-                bytes += trace.size(key);
-                millis += trace.millis(key);
-                if (simulation.request(key)) {
-                    hits++;
-                    hitBytes += trace.size(key);
-                    hitMillis += trace.millis(key);
-                }
+        for (int i = 0; i < requests; i++) {
+            int key = trace.key(i);
+            bytes += trace.size(key);
+            millis += trace.millis(key);
+            if (simulation.request(key)) {
+                hits++;
+                hitBytes += trace.size(key);
+                hitMillis += trace.millis(key);
             }
-            curve.add(hits);
-            from = to;
         }
         long nanos = System.nanoTime() - start;
         // Of a sample, only the misses count: whether it has a popular key changes its hits a lot.
@@ -212,8 +189,7 @@ public final class Replay {
                 byteHit,
                 saved,
                 charge * Answer.months(trace) + prices.cacheOf(capacity),
-                requests == 0 ? 0 : (double) nanos / requests,
-                curve);
+                requests == 0 ? 0 : (double) nanos / requests);
     }
 
     /** Returns the share that was not missed. */

@@ -53,7 +53,6 @@ public final class ReplayMain {
         "",
         "For research:",
         "  neurod replay trace.csv.gz --sizes 1%%,10%% --policies all -o csv",
-        "  neurod replay --synthetic loops,drift --sizes 1000 --plot regret.svg",
         "  neurod replay access.log --predict --gpt next.model",
         "",
     };
@@ -132,9 +131,6 @@ public final class ReplayMain {
 
     /** Reports how well the next object is predicted, and what prefetching it gains. */
     private static int predict(ReplayOptions options, PrintStream out, PrintStream err) {
-        if (options.files().isEmpty()) {
-            throw new IllegalArgumentException("--predict requires a trace file, not --synthetic");
-        }
         List<List<String>> models = new ArrayList<>();
         List<List<String>> rules = new ArrayList<>();
         try {
@@ -238,21 +234,11 @@ public final class ReplayMain {
         option(spec, "N", "Seed of the random number generator. Default: 1.", "--seed");
         option(
                 spec,
-                "LIST",
-                "Synthetic traces of 200,000 requests: all, or some of " + syntheticLoads() + ".",
-                "--synthetic");
-        option(
-                spec,
                 "FORMAT",
                 "Output format: table, csv or json. Default: table.",
                 "-o",
                 "--output");
-        option(
-                spec,
-                "FILE.svg",
-                "Draw the result by cache size; for one size, how far each policy is behind the"
-                        + " best over time.",
-                "--plot");
+        option(spec, "FILE.svg", "Draw the result by cache size.", "--plot");
         option(
                 spec,
                 "FILE",
@@ -293,12 +279,6 @@ public final class ReplayMain {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String syntheticLoads() {
-        return Arrays.stream(SyntheticLoad.values())
-                .map(SyntheticLoad::label)
-                .collect(Collectors.joining(", "));
-    }
-
     private static void option(CommandSpec spec, String label, String help, String... names) {
         spec.addOption(
                 OptionSpec.builder(names)
@@ -312,12 +292,10 @@ public final class ReplayMain {
     private static ReplayOptions options(ParseResult parsed) {
         List<String> files = parsed.matchedPositionalValue(0, List.of());
         String plot = parsed.matchedOptionValue("--plot", "");
-        String synthetic = parsed.matchedOptionValue("--synthetic", "");
         return new ReplayOptions(
                 files.stream().map(ReplayMain::path).toList(),
                 Optional.ofNullable(parsed.matchedOptionValue("--log-format", (String) null)),
-                synthetic.isEmpty() ? List.of() : SyntheticLoad.parse(synthetic),
-                sizes(parsed.matchedOptionValue("--sizes", synthetic.isEmpty() ? "" : "1%,10%")),
+                sizes(parsed.matchedOptionValue("--sizes", "")),
                 ReplayPolicy.parse(parsed.matchedOptionValue("--policies", "learned,lru")),
                 one(parsed, "--objective", "hits", Goal.values()),
                 Prices.parse(parsed.matchedOptionValue("--price", "")),

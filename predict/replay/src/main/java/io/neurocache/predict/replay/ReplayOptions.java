@@ -11,7 +11,6 @@ import java.util.Optional;
  *
  * @param files traces, see {@link io.neurocache.predict.trace.TraceReader}
  * @param logFormat of access logs, in the notation of the server; empty to recognize it
- * @param loads synthetic traces, replayed after the files
  * @param sizes of the caches; if empty, {@link CacheSize#steps} for each trace
  * @param contenders the policies to compare, the recommended one first
  * @param goal what policies maximize if they have a choice
@@ -23,7 +22,6 @@ import java.util.Optional;
 public record ReplayOptions(
         List<Path> files,
         Optional<String> logFormat,
-        List<SyntheticLoad> loads,
         List<CacheSize> sizes,
         List<ReplayPolicy> contenders,
         Goal goal,
@@ -34,10 +32,9 @@ public record ReplayOptions(
     /** Copies the lists, and checks the log format and that there is something to replay. */
     public ReplayOptions {
         files = List.copyOf(files);
-        loads = List.copyOf(loads);
         sizes = List.copyOf(sizes);
         contenders = List.copyOf(contenders);
-        Check.argument(!files.isEmpty() || !loads.isEmpty(), "no trace to replay");
+        Check.argument(!files.isEmpty(), "no trace to replay");
         Check.argument(!contenders.isEmpty(), "no policy");
         logFormat.ifPresent(LogFormat::of);
     }

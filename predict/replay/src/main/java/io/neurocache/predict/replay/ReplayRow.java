@@ -1,7 +1,5 @@
 package io.neurocache.predict.replay;
 
-import java.util.List;
-
 /**
  * The result of one policy with one size on one trace.
  *
@@ -15,7 +13,6 @@ import java.util.List;
  * @param saved share of the goal that was reached; for time, of the time that visitors waited
  * @param monthlyCost of the cache and its misses; NaN if the trace has no clock or no sizes
  * @param nanosPerRequest time per request, including the simulation
- * @param curve hits up to equally spaced points of the trace, of which the last is its end
  */
 record ReplayRow(
         String trace,
@@ -27,10 +24,4 @@ record ReplayRow(
         double byteHit,
         double saved,
         double monthlyCost,
-        double nanosPerRequest,
-        List<Long> curve) {
-    /** Copies the curve. */
-    ReplayRow {
-        curve = List.copyOf(curve);
-    }
-}
+        double nanosPerRequest) {}

@@ -68,7 +68,7 @@ final class SizePlot {
                         + " height=\"%2$d\" role=\"img\" aria-labelledby=\"title\">%n<title"
                         + " id=\"title\">Cache size and %s</title>%n%s<rect width=\"100%%\""
                         + " height=\"100%%\" rx=\"8\" style=\"fill:var(--page)\"/>%n",
-                WIDTH, height, RegretPlot.escaped(unit), STYLE);
+                WIDTH, height, escaped(unit), STYLE);
         int top = 0;
         for (Map.Entry<String, List<ReplayRow>> panel : panels.entrySet()) {
             svg.format("<g transform=\"translate(0,%d)\">%n", top);
@@ -104,7 +104,10 @@ final class SizePlot {
         }
 
         private double x(long capacity) {
-            double share = Math.log(capacity / smallest) / Math.log(largest / smallest);
+            double share =
+                    largest == smallest
+                            ? 0.5
+                            : Math.log(capacity / smallest) / Math.log(largest / smallest);
             return LEFT + share * (WIDTH - LEFT - RIGHT);
         }
 
@@ -116,7 +119,7 @@ final class SizePlot {
             svg.format(
                     "<text x=\"%d\" y=\"26\" class=\"name\">%s</text>"
                             + "<text x=\"%1$d\" y=\"45\" class=\"soft\">%s</text>%n",
-                    LEFT, RegretPlot.escaped(title), RegretPlot.escaped(unit));
+                    LEFT, escaped(title), escaped(unit));
             for (int step = 0; step <= GRID_LINES; step++) {
                 double shown = max * step / GRID_LINES;
                 svg.format(
@@ -191,6 +194,10 @@ final class SizePlot {
                             + " style=\"fill:var(--c%d)\">%s</text>%n",
                     WIDTH - RIGHT + 10, y + 4, label.color() % COLORS, label.name());
         }
+    }
+
+    private static String escaped(String text) {
+        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     }
 
     private static String number(double shown) {

@@ -4,7 +4,7 @@
  * <pre>{@code
  * ReplayOptions options =
  *         new ReplayOptions(
- *                 List.of(Path.of("access.log.gz")), Optional.empty(), List.of(), List.of(),
+ *                 List.of(Path.of("access.log.gz")), Optional.empty(), List.of(),
  *                 ReplayPolicy.parse("learned,lru"), Goal.HITS, Prices.DEFAULT, 1,
  *                 ReplayOutput.TABLE, Optional.empty());
  * int exitCode = Replay.run(options, System.out, System.err, _ -> {});

@@ -42,7 +42,6 @@ class AnswerTest {
                 new ReplayOptions(
                         List.of(log),
                         Optional.empty(),
-                        List.of(),
                         sizes.isEmpty() ? List.of() : List.of(CacheSize.parse(sizes)),
                         ReplayPolicy.parse("lru,gdsf"),
                         goal,

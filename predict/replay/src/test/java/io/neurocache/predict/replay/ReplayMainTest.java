@@ -70,25 +70,6 @@ class ReplayMainTest {
     }
 
     @Test
-    void syntheticTracesNeedNoFile() {
-        assertEquals(
-                0,
-                run(
-                        "--synthetic",
-                        "tight-loops,size-flips",
-                        "--sizes",
-                        "100",
-                        "--policies",
-                        "lru",
-                        "-o",
-                        "csv"),
-                err.toString(UTF_8));
-        List<String> lines = out.toString(UTF_8).lines().toList();
-        assertTrue(lines.get(1).startsWith("tight-loops,lru,"), lines.toString());
-        assertTrue(lines.get(2).startsWith("size-flips,lru,"), lines.toString());
-    }
-
-    @Test
     void evaluatesPredictionOnRequest() {
         assertEquals(0, run(trace.toString(), "--predict", "-o", "csv"), err.toString(UTF_8));
         List<String> lines = out.toString(UTF_8).lines().toList();
@@ -102,8 +83,8 @@ class ReplayMainTest {
     }
 
     @Test
-    void writesAPlot() throws IOException {
-        Path plot = folder.resolve("regret.svg");
+    void plotsASingleSize() throws IOException {
+        Path plot = folder.resolve("sizes.svg");
         assertEquals(
                 0,
                 run(
@@ -114,7 +95,8 @@ class ReplayMainTest {
                         "lru,s3fifo",
                         "--plot",
                         plot.toString()));
-        assertTrue(Files.readString(plot).startsWith("<svg"));
+        String svg = Files.readString(plot);
+        assertTrue(svg.startsWith("<svg") && !svg.contains("NaN"), svg);
     }
 
     @ParameterizedTest
@@ -127,7 +109,6 @@ class ReplayMainTest {
                 "--price|gb|--price must be like cache=3",
                 "--log-format|%h %b|the log format has no URL: add",
                 "--seed|x|--seed must be a whole number",
-                "--synthetic|storms|unknown load",
                 "--output|xml|--output must be one of table, csv, json, not",
                 "--what|x|Unknown option",
             })

@@ -164,7 +164,6 @@ class ReplayTest {
         return new ReplayOptions(
                 List.of(file),
                 Optional.empty(),
-                List.of(),
                 List.of(CacheSize.parse("5%"), CacheSize.parse("20%")),
                 ReplayPolicy.parse(policies),
                 Goal.HITS,

@@ -1,10 +1,6 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.predict.trace.Trace;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * Synthetic workloads that change at known times. The last seven are adversarial: they try to
@@ -48,7 +44,7 @@ public enum SyntheticLoad {
         this.label = label;
     }
 
-    /** Returns the name used on the command line and in reports. */
+    /** Returns the name used in reports. */
     public String label() {
         return label;
     }
@@ -64,33 +60,5 @@ public enum SyntheticLoad {
             made.request(this, i);
         }
         return made.trace();
-    }
-
-    /**
-     * Parses {@code all}, or labels separated by commas.
-     *
-     * @throws IllegalArgumentException if a label is unknown; the message lists the known ones
-     */
-    public static List<SyntheticLoad> parse(String text) {
-        if (text.strip().equalsIgnoreCase("all")) {
-            return List.of(values());
-        }
-        return Arrays.stream(text.split(",", -1)).map(SyntheticLoad::one).distinct().toList();
-    }
-
-    private static SyntheticLoad one(String text) {
-        String wanted = text.strip().toLowerCase(Locale.ROOT);
-        for (SyntheticLoad load : values()) {
-            if (load.label.equals(wanted)) {
-                return load;
-            }
-        }
-        throw new IllegalArgumentException(
-                "unknown load \""
-                        + wanted
-                        + "\": expected all, or some of "
-                        + Arrays.stream(values())
-                                .map(SyntheticLoad::label)
-                                .collect(Collectors.joining(", ")));
     }
 }
