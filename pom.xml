@@ -74,9 +74,6 @@
     <!-- 3.x needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
 
-    <!-- What NeuroCache is measured beside -->
-    <jraft.version>1.4.1</jraft.version>
-
     <!-- Build -->
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

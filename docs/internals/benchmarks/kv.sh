@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Puts and gets per second, latency and CPU time per operation: neurod compared with SOFAJRaft, etcd
+# Puts and gets per second, latency and CPU time per operation: neurod compared with etcd
 # and redis-server, one after the other. Prints a Markdown table.
 #
 #   docs/internals/benchmarks/kv.sh [LOAD...]      (default: all below; needs etcd, redis-server, curl)
@@ -12,7 +12,7 @@
 #   many1       10,000 connections, 100 of which offer MANY_RATE puts per second; neurod only
 #
 # environment: ROUNDS (1)  SECONDS_EACH (8)  WARMUP (10)  RATE (100000)  MANY_RATE (10000)
-#              SERVERS ("neurod jraft redis etcd")  WORK (a new folder under /tmp; must be on the disk to measure)
+#              SERVERS ("neurod redis etcd")  WORK (a new folder under /tmp; must be on the disk to measure)
 #
 # Each server is started, warmed up and stopped for each load. etcd and redis use Debian's defaults,
 # and sync every write (appendfsync always; etcd does by default). CPU time is the sum of all nodes.
@@ -24,7 +24,7 @@ seconds=${SECONDS_EACH:-8}
 warmup=${WARMUP:-10}
 rate=${RATE:-100000}
 many_rate=${MANY_RATE:-10000}
-servers=${SERVERS:-neurod jraft redis etcd}
+servers=${SERVERS:-neurod redis etcd}
 base=23100
 work=${WORK:-$(mktemp -d)}
 mkdir -p "$work"
@@ -77,15 +77,6 @@ start_neurod() {
     pids+=($!)
   done
 }
-start_jraft() {
-  local node ports=''
-  for node in $(seq "$1"); do ports=$ports${ports:+,}$(port "$node"); done
-  for node in $(seq "$1"); do
-    "$JAVA_HOME/bin/java" -Xms512m -Xmx1g -cp "$bench/*" io.neurocache.bench.jraft.JRaftServer \
-      "$work/data/$node" "$(port "$node")" "$ports" >"$work/jraft-$node.log" 2>&1 &
-    pids+=($!)
-  done
-}
 start_redis() {
   redis-server --port "$(port 1)" --bind 127.0.0.1 --dir "$work/data" --appendonly yes --appendfsync always \
     --save '' >"$work/redis.log" 2>&1 &
@@ -134,7 +125,7 @@ redis_ready() {
 measure() { # load server nodes
   local target=$2 at options line all
   case $2 in
-    neurod | jraft) target=neuro at=$(list "$3") ;;
+    neurod) target=neuro at=$(list "$3") ;;
     redis) redis_ready && at=$(list 1) ;;
     etcd) at=$(etcd_leader "$3") ;;
   esac
@@ -147,9 +138,9 @@ measure() { # load server nodes
   esac
   # JIT compilation depends on the number of requests, not on time.
   case $2-$1 in
-    neurod-one* | jraft-one*) options="$options warmops=40000" ;;
-    neurod-*3 | jraft-*3) options="$options warmops=150000" ;;
-    neurod-* | jraft-*) options="$options warmops=400000" ;;
+    neurod-one*) options="$options warmops=40000" ;;
+    neurod-*3) options="$options warmops=150000" ;;
+    neurod-*) options="$options warmops=400000" ;;
   esac
   all=$(IFS=,; echo "${pids[*]}")
   case $1 in get*) # What is read has to be there.
@@ -179,7 +170,7 @@ for round in $(seq "$rounds"); do
     nodes=${load: -1}
     for server in $servers; do
       case $server-$load in
-        redis-*3 | redis-many* | jraft-many* | etcd-many*) continue ;;
+        redis-*3 | redis-many* | etcd-many*) continue ;;
       esac
       mkdir -p "$work/data"
       "start_$server" "$nodes"

@@ -1,6 +1,5 @@
 /**
- * A load generator for key-value servers: NeuroCache, Redis, etcd, and the SOFAJRaft server in
- * {@link io.neurocache.bench.jraft}.
+ * A load generator for key-value servers: NeuroCache, Redis and etcd.
  *
  * <p>One thread drives all connections, so that the generator uses at most one core of the machine.
  * All servers are measured by the same code; only the protocols differ.
