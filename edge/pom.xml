@@ -130,6 +130,7 @@
             <phase>package</phase>
             <configuration>
               <includes>
+                <include>io/neurocache/edge/eviction/LruPolicy.class</include>
                 <include>io/neurocache/edge/server/MemoryServer*</include>
                 <include>io/neurocache/edge/testing/**</include>
               </includes>

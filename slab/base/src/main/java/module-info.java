@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Assertions, budgets, hashing and disk allocation, for all modules. Uses only the JDK. */
+/** Assertions, budgets, hashing and files, for all modules. Uses only the JDK. */
 @NullMarked
 module io.neurocache.base {
     requires static transitive org.jspecify;

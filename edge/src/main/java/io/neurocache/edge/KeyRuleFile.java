@@ -2,9 +2,9 @@ package io.neurocache.edge;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.config.KeyRule;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.tls.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

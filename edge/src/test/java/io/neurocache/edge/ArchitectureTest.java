@@ -16,7 +16,6 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.neurocache.edge.access.RateLimiter;
 import io.neurocache.edge.cache.Responder;
-import io.neurocache.edge.eviction.LruPolicy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,14 +159,14 @@ class ArchitectureTest {
                     .should()
                     .accessTargetWhere(matches(SYSTEM_TIME_OR_THREAD));
 
-    /** The exceptions draw a mark, a hash seed and a multipart boundary. */
+    /** The exceptions draw a hash seed and a multipart boundary. */
     @ArchTest
     static final ArchRule randomnessComesFromTheEnvironment =
             noClasses()
                     .that()
                     .resideOutsideOfPackages(OUTSIDE)
                     .and()
-                    .doNotBelongToAnyOf(LruPolicy.class, RateLimiter.class, Responder.class)
+                    .doNotBelongToAnyOf(RateLimiter.class, Responder.class)
                     .should()
                     .accessTargetWhere(matches(SYSTEM_RANDOM));
 

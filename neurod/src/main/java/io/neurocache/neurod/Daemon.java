@@ -2,10 +2,10 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.config.HostPort;
-import io.neurocache.edge.tls.AtomicFiles;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;

@@ -2,7 +2,7 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.neurocache.edge.tls.AtomicFiles;
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.store.StorageException;

@@ -2,8 +2,8 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.access.AccessToken;
-import io.neurocache.edge.tls.AtomicFiles;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.io.InputStream;

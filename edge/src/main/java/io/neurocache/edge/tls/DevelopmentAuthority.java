@@ -2,6 +2,7 @@ package io.neurocache.edge.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.neurocache.neurod.acme;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.tls.AcmeCertificates;
-import io.neurocache.edge.tls.AtomicFiles;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.edge.tls.ServerCertificate;

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.eviction;
 
 import io.neurocache.edge.eviction.EvictionPolicy;
-import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.eviction.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
@@ -63,11 +62,8 @@ public final class EvictionManager {
         this.scheduleFile = file.resolveSibling(SCHEDULE);
     }
 
-    /** Opens the policy. LRU keeps its list in the slab; the others have their own tables. */
+    /** Opens the policy. */
     public EvictionPolicy open(ObjectWords words) {
-        if (eviction == Eviction.LRU) {
-            return new LruPolicy(words);
-        }
         GroupWeights weights = new GroupWeights();
         Policy policy =
                 eviction.kind()

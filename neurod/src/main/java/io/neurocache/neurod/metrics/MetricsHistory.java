@@ -1,6 +1,6 @@
 package io.neurocache.neurod.metrics;
 
-import io.neurocache.edge.tls.AtomicFiles;
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.neurod.json.JsonReader;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -209,7 +210,7 @@ public final class MetricsHistory {
             own.clear(from, from + ORIGIN_COLUMNS.size());
             long[] last = totals.get(self);
             if (last != null) {
-                long[] start = active.get(origin);
+                long[] start = Objects.requireNonNull(active.get(origin));
                 System.arraycopy(start, 0, last, from, start.length);
             }
             origins[free] = origin;

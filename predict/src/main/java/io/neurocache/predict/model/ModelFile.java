@@ -1,5 +1,6 @@
 package io.neurocache.predict.model;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public record ModelFile(String metadata, long[] goldenInput, float[] goldenOutpu
 
     /** Writes the file atomically. */
     public void write(Path file) throws IOException {
-        AtomicFiles.write(file, toByteArray());
+        AtomicFiles.writePublic(file, toByteArray());
     }
 
     /**

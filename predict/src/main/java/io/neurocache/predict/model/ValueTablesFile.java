@@ -1,5 +1,6 @@
 package io.neurocache.predict.model;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.predict.eviction.ValueTables;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ public final class ValueTablesFile {
 
     /** Writes a file atomically. */
     public static void write(Path file, ValueTables tables) throws IOException {
-        AtomicFiles.write(file, toByteArray(tables));
+        AtomicFiles.writePublic(file, toByteArray(tables));
     }
 
     /**

@@ -2,7 +2,7 @@ package io.neurocache.predict.record;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.neurocache.predict.model.AtomicFiles;
+import io.neurocache.base.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ public final class SampledRecorder implements AutoCloseable {
     private void halve() {
         try {
             byte[] text = Integer.toString(halvings + 1).getBytes(US_ASCII);
-            AtomicFiles.write(directory.resolve(SAMPLING), text);
+            AtomicFiles.writePublic(directory.resolve(SAMPLING), text);
             halvings++;
         } catch (IOException e) {
             LOG.warn("cannot record fewer keys, trying again: {}", e.toString());

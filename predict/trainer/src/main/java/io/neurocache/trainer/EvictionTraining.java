@@ -3,7 +3,7 @@ package io.neurocache.trainer;
 import ai.djl.engine.Engine;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.neurocache.predict.model.AtomicFiles;
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.WeightSchedule;
 import io.neurocache.predict.replay.CacheSize;
@@ -159,7 +159,7 @@ record EvictionTraining(Path record, long slabBytes, Path out, Duration time, lo
         }
         if (comparison.isWinning()) {
             WeightSchedule judged = new WeightSchedule(comparison.saved(), schedule.sites());
-            AtomicFiles.write(this.out, judged.toString().getBytes(StandardCharsets.UTF_8));
+            AtomicFiles.writePublic(this.out, judged.toString().getBytes(StandardCharsets.UTF_8));
         } else {
             Files.deleteIfExists(this.out);
         }

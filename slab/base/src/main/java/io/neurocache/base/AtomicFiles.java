@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Least recently used: a doubly linked list in two off-heap words of each object.
+ * The policy of the edge's tests; the product's policies are in a module that the edge does not
+ * know. Least recently used: a doubly linked list in two off-heap words of each object.
  *
  * <p>A lock guards the list, but a hit never waits for it. Hits go to a {@link ReadBuffer}, and the
  * next thread that has the lock applies them. All are applied before an object enters and before a
