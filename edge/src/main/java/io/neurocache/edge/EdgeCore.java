@@ -4,15 +4,9 @@ import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.cache.Cache;
-import io.neurocache.edge.cache.Invalidator;
-import io.neurocache.edge.cache.MissHandler;
-import io.neurocache.edge.cache.ObserverNotifier;
-import io.neurocache.edge.cache.PassThrough;
 import io.neurocache.edge.cache.Prefetcher;
-import io.neurocache.edge.cache.Responder;
 import io.neurocache.edge.cache.StoredObjectInspector;
 import io.neurocache.edge.cache.SyntheticResponses;
-import io.neurocache.edge.cache.UploadLookup;
 import io.neurocache.edge.cache.UrlExplainer;
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.client.OriginClient;
@@ -24,17 +18,15 @@ import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.context.EdgeContext;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.eviction.EvictionPolicy;
 import io.neurocache.edge.eviction.ObjectWords;
 import io.neurocache.edge.exchange.ExchangeHandler;
-import io.neurocache.edge.explain.RequestHistory;
 import io.neurocache.edge.explain.UrlReport;
-import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.CacheInspector;
-import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.reporting.CatalogReporter;
 import io.neurocache.edge.store.ResponseStore;
@@ -43,7 +35,6 @@ import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.traffic.TrafficRecorder;
 import io.neurocache.edge.upstream.PeerSet;
-import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.edge.write.ObjectApi;
 import io.neurocache.slab.RecoveryReport;
@@ -73,13 +64,12 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final AccessControl accessControl;
     private final TrafficRecorder traffic;
     private final AtomicReference<Routes> routes = new AtomicReference<>(Routes.NONE);
-    private final SyntheticResponses responses;
+
     private final RouteGate gate;
-    private final UpstreamRequestBuilder upstreamRequests;
+
     private final UpstreamSelector upstreams;
     private final Compressor compressor;
-    private final ActiveFills activeFills;
-    private final PassThrough passThrough;
+
     private final StagedPutResolver resolver;
     private final Cache cache;
     private final StoredObjectInspector inspector;
@@ -130,7 +120,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         this.objectCatalog = objectCatalog;
         Limits limits = config.limits();
         EdgeClock clock = environment.clock();
-        CacheObserver observer = observers.cache();
+        EdgeContext context =
+                new EdgeContext(
+                        environment, limits, cluster, objectCatalog, counters, observers.cache());
         traffic = new TrafficRecorder(observers.responses());
         accessControl = AccessControl.of(config.token(), config.listen().isLoopback(), clock);
         store =
@@ -140,7 +132,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 new StoredObjects(
                         store, cluster.activePurges(), counters, limits.maxVariants(), environment);
         keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
-        responses = new SyntheticResponses(clock);
+        SyntheticResponses responses = new SyntheticResponses(clock);
         gate = new RouteGate(responses, environment);
         upstreams =
                 new UpstreamSelector(
@@ -150,87 +142,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         cluster,
                         counters,
                         environment);
-        upstreamRequests = new UpstreamRequestBuilder(upstreams::pseudonym);
+
         compressor = new Compressor(objects, cluster, counters, environment);
-        RequestHistory history = new RequestHistory();
-        explainer = new UrlExplainer(objects, cluster, this::names, history, clock);
-        activeFills =
-                new ActiveFills(
-                        objects.store(),
-                        objects.variants(),
-                        cluster,
-                        upstreams,
-                        upstreamRequests,
-                        observer,
-                        history,
-                        compressor,
-                        counters,
-                        limits,
-                        clock);
-        ObserverNotifier notifier = new ObserverNotifier(observer, history, clock);
-        Responder responder = new Responder(clock, counters, upstreams::self);
-        passThrough =
-                new PassThrough(
-                        outside.origins(),
-                        upstreamRequests,
-                        activeFills,
-                        new Invalidator(
-                                objects.variants(), cluster, objectCatalog, routes::get, clock),
-                        responses,
-                        notifier,
-                        counters,
-                        clock,
-                        upstreams::self);
-        MissHandler missHandler =
-                new MissHandler(
-                        activeFills,
-                        passThrough,
-                        responder,
-                        responses,
-                        notifier,
-                        objects.store(),
-                        cluster,
-                        counters,
-                        clock);
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
-        cache =
-                new Cache(
-                        objects,
-                        cluster,
-                        upstreams,
-                        activeFills,
-                        missHandler,
-                        new UploadLookup(objects, resolver, cluster, objectCatalog, clock),
-                        passThrough,
-                        responder,
-                        responses,
-                        notifier,
-                        compressor,
-                        counters,
-                        clock);
-        inspector = new StoredObjectInspector(objects, cluster, activeFills, routes::get, clock);
-        prefetcher =
-                new Prefetcher(
-                        activeFills,
-                        upstreams,
-                        inspector,
-                        routes::get,
-                        observer,
-                        counters,
-                        outside.loops());
-        objectApi =
-                new ObjectApi(
-                        objects,
-                        resolver,
-                        upstreams,
-                        cluster,
-                        objectCatalog,
-                        this::names,
-                        responses,
-                        observer,
-                        counters,
-                        limits,
-                        environment);
+        cache = new Cache(context, objects, resolver, compressor, upstreams, routes::get);
+        explainer = new UrlExplainer(cache, this::names);
+        inspector = new StoredObjectInspector(cache);
+        prefetcher = new Prefetcher(cache, inspector, outside.loops());
+        objectApi = new ObjectApi(context, objects, resolver, upstreams, this::names, responses);
     }
 
     /**
@@ -250,18 +169,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     EdgeHandler handler(AccessControl accessControl, ExchangeHandler operations) {
-        return new EdgeHandler(
-                routes::get,
-                gate,
-                cache,
-                activeFills,
-                passThrough,
-                objectApi,
-                upstreamRequests,
-                upstreams,
-                responses,
-                accessControl,
-                operations);
+        return new EdgeHandler(routes::get, gate, cache, objectApi, accessControl, operations);
     }
 
     /**
@@ -384,7 +292,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     /** Returns the number of fills in progress. */
     public int activeFills() {
-        return activeFills.running();
+        return cache.runningFills();
     }
 
     /** Returns how full the slab is. */

@@ -4,7 +4,6 @@ import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.CacheRequest;
-import io.neurocache.edge.cache.PassThrough;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Route;
@@ -15,15 +14,12 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.edge.exchange.Visitor;
-import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.upstream.UpstreamRequestBuilder;
-import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.edge.write.ObjectApi;
 import io.neurocache.edge.write.PurgeMethod;
 import java.net.InetAddress;
@@ -46,11 +42,9 @@ final class EdgeHandler implements ExchangeHandler {
     private final Supplier<Routes> routes;
     private final RouteGate gate;
     private final Cache cache;
-    private final ActiveFills activeFills;
-    private final PassThrough passThrough;
+
     private final ObjectApi objectApi;
-    private final UpstreamRequestBuilder upstreamRequests;
-    private final UpstreamSelector upstreams;
+
     private final SyntheticResponses responses;
     private final AccessControl accessControl;
     private final ExchangeHandler operations;
@@ -60,32 +54,21 @@ final class EdgeHandler implements ExchangeHandler {
      *
      * @param routes returns the active routes
      * @param gate applies the rules of a route before a request is served
-     * @param activeFills numbers the fills, so that a request can tell which ones are newer
-     * @param upstreamRequests recognizes requests that this edge has sent itself
-     * @param upstreams recognizes requests of peers
      * @param operations handles the reserved paths other than /cache/ and /purge
      */
     EdgeHandler(
             Supplier<Routes> routes,
             RouteGate gate,
             Cache cache,
-            ActiveFills activeFills,
-            PassThrough passThrough,
             ObjectApi objectApi,
-            UpstreamRequestBuilder upstreamRequests,
-            UpstreamSelector upstreams,
-            SyntheticResponses responses,
             AccessControl accessControl,
             ExchangeHandler operations) {
         this.routes = routes;
         this.gate = gate;
         this.cache = cache;
-        this.activeFills = activeFills;
-        this.passThrough = passThrough;
+
         this.objectApi = objectApi;
-        this.upstreamRequests = upstreamRequests;
-        this.upstreams = upstreams;
-        this.responses = responses;
+        this.responses = cache.responses();
         this.accessControl = accessControl;
         this.operations = operations;
     }
@@ -93,7 +76,7 @@ final class EdgeHandler implements ExchangeHandler {
     /** Removes a token of this node from requests that need none and may reach an origin. */
     @Override
     public RequestHead received(RequestHead request) {
-        RequestHead known = upstreams.received(request);
+        RequestHead known = cache.upstreams().received(request);
         return accessControl.hasToken(known) && isForContent(known)
                 ? known.withFields(known.fields().toBuilder().remove("Authorization").build())
                 : known;
@@ -235,7 +218,7 @@ final class EdgeHandler implements ExchangeHandler {
         switch (request.method()) {
             case "GET", "HEAD" -> {
                 CacheRequest cacheRequest =
-                        CacheRequest.ofKey(routes.get(), request, key, activeFills.lastNumber());
+                        CacheRequest.ofKey(routes.get(), request, key, cache.lastFill());
                 gate.enter(exchange, cacheRequest, () -> cache.serve(exchange, cacheRequest));
             }
             case "PUT" -> {
@@ -256,7 +239,7 @@ final class EdgeHandler implements ExchangeHandler {
     /** Handles a request of a peer for an upload, to which no route applies here. */
     private void handleUploadStep(Exchange exchange, String key, UploadStep step) {
         CacheRequest cacheRequest =
-                CacheRequest.ofKey(Routes.NONE, exchange.request(), key, activeFills.lastNumber());
+                CacheRequest.ofKey(Routes.NONE, exchange.request(), key, cache.lastFill());
         switch (step.kind()) {
             case READ -> cache.serve(exchange, cacheRequest);
             case READ_STAGED -> cache.serveStaged(exchange, cacheRequest, step.version());
@@ -296,9 +279,9 @@ final class EdgeHandler implements ExchangeHandler {
         Routes active = routes.get();
         String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
-                CacheRequest.ofPage(active, request, scheme, path, activeFills.lastNumber(), peer);
+                CacheRequest.ofPage(active, request, scheme, path, cache.lastFill(), peer);
         exchange.describe(ResponseOutcome.LOCAL, cacheRequest.route(), "");
-        if (upstreamRequests.hasLooped(request)) {
+        if (cache.upstreams().requests().hasLooped(request)) {
             responses.text(exchange, 508, "Loop detected: the origin of this path is this edge.");
             return;
         }
@@ -334,7 +317,7 @@ final class EdgeHandler implements ExchangeHandler {
     private void serve(Exchange exchange, CacheRequest cacheRequest) {
         Route route = cacheRequest.route();
         if (route != null && !(route.isCached() && isCacheable(exchange))) {
-            passThrough.forward(exchange, cacheRequest);
+            cache.forward(exchange, cacheRequest);
         } else {
             cache.serve(exchange, cacheRequest);
         }

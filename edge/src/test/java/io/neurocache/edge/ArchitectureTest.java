@@ -50,16 +50,17 @@ class ArchitectureTest {
                     traffic: http config insight exchange
                     explain: http rules coherence config traffic
                     catalog: http coherence
+                    context: environment coherence config insight catalog
                     client: http config insight tls
                     store: environment http rules coherence config insight eviction catalog
                     upstream: environment http rules coherence config insight exchange tls catalog client
                     compression: environment http rules coherence insight store
                     fill: environment http rules coherence config insight exchange explain client store \
-                          upstream compression
+                          upstream compression context
                     cache: environment http rules coherence config insight exchange traffic explain catalog client \
-                           store upstream compression fill
+                           store upstream compression fill context
                     write: environment http rules coherence config insight exchange catalog store upstream \
-                           client cache
+                           client cache context
                     reporting: environment http rules coherence insight catalog store
                     server: http config insight tls exchange
                     """);

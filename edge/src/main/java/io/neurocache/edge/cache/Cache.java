@@ -1,28 +1,26 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.cache.UploadLookup.Result;
-import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
-import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.context.EdgeContext;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.explain.RequestHistory;
 import io.neurocache.edge.fill.ActiveFills;
-import io.neurocache.edge.fill.StaleResponse;
-import io.neurocache.edge.fill.StaleResponse.Fallback;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.MissReason;
-import io.neurocache.edge.rules.CacheControl;
-import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
-import io.neurocache.edge.rules.Freshness;
-import io.neurocache.edge.rules.Reuse;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
@@ -30,109 +28,146 @@ import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The cache: looks up the object of a request and serves it, validates it or fetches it.
+ * The cache: serves a request from the slab, or has its response validated, fetched or relayed.
  *
- * <p>Safe from any event loop; each exchange is handled on its own.
+ * <h2>The problem</h2>
+ *
+ * Once a purge is confirmed, no edge may serve the old content to a later request
+ * (docs/reference/purge-guarantee.md). Yet a hit sends no message and shares no lock with purges,
+ * which Raft's thread applies concurrently. An edge may be partitioned without knowing it, and any
+ * thread may pause for any time between two steps.
+ *
+ * <h2>Purges and leases</h2>
+ *
+ * A purge is an entry in the replicated log. An edge applies it in three steps. It adds the purge
+ * to {@link ActivePurges} unless it is a hard purge of keys. It removes such keys from the slab.
+ * Only then does it raise {@link Cluster#appliedIndex}. A thread that has read an applied index
+ * therefore sees all purges up to it. Each stored response has an <i>as-of index</i>, the applied
+ * index from before it was requested. Only purges with a higher index can cover it.
+ *
+ * <p>A lease is the leader's promise to confirm no purge without this edge until a certain time. It
+ * names a log index that includes all purges committed before the promise. A route may extend the
+ * time by {@code stale-when-partitioned}; the leader knows that, too, and waits for it.
+ *
+ * <h2>A lookup</h2>
+ *
+ * {@link Lookup} takes four steps, in this order:
+ *
+ * <ol>
+ *   <li>Read the applied index.
+ *   <li>Acquire the stored response. The reference keeps its bytes, even if it is removed now.
+ *   <li>Check its as-of index against the active purges.
+ *   <li>Check that the lease has not expired, and that its index is at most that of step 1.
+ * </ol>
+ *
+ * Let a purge be confirmed before the request arrives, and let step 4 succeed. If the purge was
+ * committed before the lease was granted, the lease's index includes it. If it was committed later,
+ * the lease was still running at its confirmation, so the leader waited until this edge had applied
+ * it. Either way it was applied before step 1. Then step 2 finds nothing, or step 3 finds the
+ * purge.
+ *
+ * <p>No other order is safe. If the index were read after step 2, a partitioned edge could acquire
+ * a purged response, pause, rejoin, and pass step 4 with its new lease. So a lookup that only a
+ * newer index would let pass starts again. So does one that a sweep has overtaken: a purge leaves
+ * the table once the sweeper has removed all that it covers, and a response that was acquired
+ * before that and checked after it would escape both.
+ *
+ * <h2>A miss</h2>
+ *
+ * A fetch must not bring purged content back. Each way has a guard:
+ *
+ * <ul>
+ *   <li><b>Storing and sharing.</b> A fill reads the applied index before it sends its request
+ *       ({@link io.neurocache.edge.store.PurgeGuard}). If a later purge covers the response, it is
+ *       not published, and only the request that started the fill gets it. That request is older
+ *       than the purge's confirmation. The others look the object up again.
+ *   <li><b>Validating.</b> An origin's validators need not change with its content. So a response
+ *       that may have been purged is fetched without them, and never replaces an error.
+ *   <li><b>Without a lease</b> the edge may have missed any purge. A request then uses only a fill
+ *       that started after it arrived ({@link ActiveFills#isFilledSince}).
+ *   <li><b>Peers.</b> A copy keeps the as-of index of its original, and an edge serves a peer only
+ *       after it has applied the last purge that this peer has.
+ * </ul>
+ *
+ * <h2>Cost</h2>
+ *
+ * If no purge is newer than the response, the guarantee costs a hit a few volatile reads and one
+ * reading of the clock. {@code NodeSimulationTest} runs this code with pauses and partitions, and
+ * {@code NodeBug} lists the checks whose removal it has to notice.
  */
 public final class Cache {
+
     /** A peer may have applied a purge a few milliseconds before this edge. */
     private static final long CATCH_UP_MILLIS = 2;
 
     private static final int MAX_CATCH_UP_CHECKS = 50;
 
-    /** Marks a hit in Cache-Status that no lease covers. */
-    private static final String LEASE_LOST = "lease-lost";
-
-    private final ResponseStore store;
-    private final Variants variants;
-    private final Scrubber scrubber;
-    private final StagedPuts stagedPuts;
-    private final UploadLookup uploadLookup;
-    private final Cluster cluster;
-    private final UpstreamSelector upstreams;
-    private final ActiveFills activeFills;
-    private final MissHandler missHandler;
-    private final PassThrough passThrough;
-    private final Responder responder;
-    private final SyntheticResponses syntheticResponses;
-    private final ObserverNotifier observerNotifier;
-    private final Compressor compressor;
-    private final EdgeCounters counters;
-    private final EdgeClock clock;
+    // The parts that the other classes of this package work with.
+    final EdgeClock clock;
+    final Cluster cluster;
+    final ObjectCatalog catalog;
+    final EdgeCounters counters;
+    final CacheObserver observer;
+    final Supplier<Routes> routes;
+    final ResponseStore store;
+    final Variants variants;
+    final Scrubber scrubber;
+    final StagedPuts stagedPuts;
+    final StagedPutResolver resolver;
+    final Compressor compressor;
+    final UpstreamSelector upstreams;
+    final RequestHistory history = new RequestHistory();
+    final ActiveFills fills;
+    final Invalidator invalidator;
+    final Responder responder;
+    final SyntheticResponses responses;
+    final ObserverNotifier notifier;
 
     /**
-     * Creates a cache. The caller keeps ownership of the objects.
+     * Creates a cache. The caller closes the parts that it passes.
      *
-     * @param cluster provides purges and the lease
-     * @param compressor compresses responses that have not been compressed yet
+     * @param routes returns the active routes
      */
     public Cache(
+            EdgeContext context,
             StoredObjects objects,
-            Cluster cluster,
-            UpstreamSelector upstreams,
-            ActiveFills activeFills,
-            MissHandler missHandler,
-            UploadLookup uploadLookup,
-            PassThrough passThrough,
-            Responder responder,
-            SyntheticResponses syntheticResponses,
-            ObserverNotifier observerNotifier,
+            StagedPutResolver resolver,
             Compressor compressor,
-            EdgeCounters counters,
-            EdgeClock clock) {
+            UpstreamSelector upstreams,
+            Supplier<Routes> routes) {
+        this.clock = context.clock();
+        this.cluster = context.cluster();
+        this.catalog = context.catalog();
+        this.counters = context.counters();
+        this.observer = context.observer();
+        this.routes = routes;
         this.store = objects.store();
         this.variants = objects.variants();
         this.scrubber = objects.scrubber();
         this.stagedPuts = objects.stagedPuts();
-        this.uploadLookup = uploadLookup;
-        this.cluster = cluster;
-        this.upstreams = upstreams;
-        this.activeFills = activeFills;
-        this.missHandler = missHandler;
-        this.passThrough = passThrough;
-        this.responder = responder;
-        this.syntheticResponses = syntheticResponses;
-        this.observerNotifier = observerNotifier;
+        this.resolver = resolver;
         this.compressor = compressor;
-        this.counters = counters;
-        this.clock = clock;
+        this.upstreams = upstreams;
+        this.fills = new ActiveFills(context, objects, upstreams, history, compressor);
+        this.invalidator = new Invalidator(variants, cluster, catalog, routes, clock);
+        this.responder = new Responder(clock, counters, upstreams::self);
+        this.responses = new SyntheticResponses(clock);
+        this.notifier = new ObserverNotifier(observer, history, clock);
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */
-    public void serve(Exchange exchange, CacheRequest cacheRequest) {
-        PeerRequestInfo peer = cacheRequest.peer();
+    public void serve(Exchange exchange, CacheRequest request) {
+        PeerRequestInfo peer = request.peer();
         if (peer == null) {
             counters.requests.increment();
-            lookUp(exchange, cacheRequest, 0);
+            new Lookup(this, exchange, request, 0).start();
         } else {
             counters.peerRequests.increment();
-            serveWhenCaughtUp(exchange, cacheRequest.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
-        }
-    }
-
-    /** Sends a staged upload to the peer that makes its second copy. */
-    public void serveStaged(Exchange exchange, CacheRequest cacheRequest, long version) {
-        long handle = stagedPuts.acquire(cacheRequest.key(), version);
-        StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
-        if (head == null) {
-            release(handle);
-            syntheticResponses.noOrigin(exchange);
-            return;
-        }
-        SelectedResponse response = SelectedResponse.published(store, handle, head, Fields.EMPTY);
-        responder.send(
-                exchange,
-                cacheRequest.peer(),
-                response,
-                new CacheStatus.Hit(0, ""),
-                counters.bytesToPeers);
-    }
-
-    private void release(long handle) {
-        if (handle != Slab.NONE) {
-            store.slab().release(handle);
+            serveWhenCaughtUp(exchange, request.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
         }
     }
 
@@ -141,331 +176,85 @@ public final class Cache {
      * send an object that the peer has already purged, and the peer would store it again.
      */
     private void serveWhenCaughtUp(
-            Exchange exchange, CacheRequest cacheRequest, PeerRequestInfo peer, int checksLeft) {
+            Exchange exchange, CacheRequest request, PeerRequestInfo peer, int checksLeft) {
         if (cluster.appliedIndex() >= peer.lastPurgeIndex()) {
-            lookUp(exchange, cacheRequest, 0);
+            new Lookup(this, exchange, request, 0).start();
         } else if (checksLeft == 0) {
-            syntheticResponses.unavailable(
-                    exchange, "This edge has not applied the latest purge yet.");
+            responses.unavailable(exchange, "This edge has not applied the latest purge yet.");
         } else {
             var _ =
                     exchange.eventLoop()
                             .schedule(
                                     () ->
                                             serveWhenCaughtUp(
-                                                    exchange, cacheRequest, peer, checksLeft - 1),
+                                                    exchange, request, peer, checksLeft - 1),
                                     CATCH_UP_MILLIS,
                                     TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Looks the object up, for the first time or after a fill whose response it could not use. */
-    private void lookUp(Exchange exchange, CacheRequest cacheRequest, int attempts) {
-        long seenIndex = cluster.appliedIndex();
-        long handle =
-                variants.acquire(
-                        cacheRequest.key(),
-                        cacheRequest.routeIdentity(),
-                        cacheRequest.head().fields());
-        StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
+    /** Sends a staged upload to the peer that makes its second copy. */
+    public void serveStaged(Exchange exchange, CacheRequest request, long version) {
+        long handle = stagedPuts.acquire(request.key(), version);
+        StoredHead head = headOrRelease(handle);
         if (head == null) {
-            release(handle);
-            missAbsent(exchange, cacheRequest, attempts);
-        } else {
-            handleFound(
-                    exchange, cacheRequest, attempts, new LookupResult(handle, head, seenIndex));
-        }
-    }
-
-    /**
-     * The result of a successful lookup.
-     *
-     * @param handle in the slab, with a reference
-     * @param seenIndex the applied log index before the lookup
-     */
-    private record LookupResult(long handle, StoredHead head, long seenIndex) {
-        StaleResponse stale(Fallback fallback) {
-            return new StaleResponse(handle, head, fallback);
-        }
-    }
-
-    private void handleFound(
-            Exchange exchange, CacheRequest cacheRequest, int attempts, LookupResult found) {
-        CacheControl.Request directives = CacheControl.ofRequest(cacheRequest.head().fields());
-        StoredHead head = found.head();
-        Verdict verdict = head.verdict(cluster.activePurges(), cacheRequest.key());
-        long now = clock.millis();
-        Freshness stored = head.freshness().forRequest(cacheRequest.head().fields());
-        Freshness freshness = verdict == Verdict.SOFT_PURGED ? stored.staleFrom(now) : stored;
-        Reuse reuse =
-                Reuse.decide(
-                        directives, freshness, now, RouteRules.reuse(cacheRequest, directives));
-        // Checked last, so that it covers any pause during the steps above.
-        boolean leased = cluster.isLeased(found.seenIndex());
-        HitDecision.Source source = source(cacheRequest, head);
-        Route route = cacheRequest.route();
-        long staleNanos =
-                leased || route == null || source == HitDecision.Source.NONE
-                        ? 0
-                        : route.staleWhenPartitionedNanos();
-        boolean mayServe = leased || cluster.mayServe(found.seenIndex(), staleNanos);
-        boolean isSwept =
-                head.asOfIndex() < cluster.activePurges().droppedIndex()
-                        && !store.isCurrent(found.handle());
-        if (isSwept || (!mayServe && cluster.mayServe(cluster.appliedIndex(), staleNanos))) {
-            // A purge that the lookup missed may have left the table, or come with a new lease.
-            store.slab().release(found.handle());
-            lookUp(exchange, cacheRequest, attempts);
+            responses.noOrigin(exchange);
             return;
         }
-
-        count(verdict);
-        boolean isCovered = mayServe || isRecentlyFilled(found, cacheRequest);
-        HitDecision decision =
-                HitDecision.of(
-                        verdict,
-                        reuse,
-                        isCovered
-                                ? HitDecision.LeaseRule.SERVE
-                                : RouteRules.withoutLease(cacheRequest),
-                        source,
-                        directives.onlyIfCached());
-        if (cacheRequest.peer() != null) {
-            decision = decision.forPeer(source, directives.onlyIfCached());
-        } else if (decision == HitDecision.VALIDATE
-                && RouteRules.mayServeStale(cacheRequest, directives, freshness, now)) {
-            decision = decideDuringOutage(cacheRequest);
-        }
-        if (!isCovered) {
-            counters.unleased.increment();
-        }
-        MissReason reason = verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED;
-        act(
-                decision,
-                exchange,
-                cacheRequest,
-                attempts,
-                found,
-                reason,
-                mayServe && !leased ? LEASE_LOST : "");
-    }
-
-    /**
-     * While a response's origins are failing, serves it stale if allowed. One request at a time
-     * revalidates it, which detects when an origin has recovered.
-     */
-    private HitDecision decideDuringOutage(CacheRequest cacheRequest) {
-        OriginGroup group = RouteRules.group(cacheRequest);
-        if (!upstreams.isFailing(group)) {
-            return HitDecision.VALIDATE;
-        }
-        return upstreams.takeRetry(group)
-                ? HitDecision.SERVE_AND_REVALIDATE
-                : HitDecision.SERVE_STALE;
-    }
-
-    /** Returns where the response can be renewed. No origin knows an object that a client PUT. */
-    private static HitDecision.Source source(CacheRequest cacheRequest, StoredHead head) {
-        return cacheRequest.route() == null || head.provenance() == StoredHead.Provenance.UPLOAD
-                ? HitDecision.Source.NONE
-                : HitDecision.Source.ORIGIN;
-    }
-
-    /** Returns whether another request's fill validated the object after this request arrived. */
-    private boolean isRecentlyFilled(LookupResult found, CacheRequest cacheRequest) {
-        return activeFills.isFilledSince(
-                store.slab().sequence(found.handle()), cacheRequest.fillsAtArrival());
-    }
-
-    private void count(Verdict verdict) {
-        switch (verdict) {
-            case CURRENT -> {}
-            case SOFT_PURGED -> counters.foundSoftPurged.increment();
-
-            case PURGED -> counters.foundPurged.increment();
-        }
-    }
-
-    private void act(
-            HitDecision decision,
-            Exchange exchange,
-            CacheRequest cacheRequest,
-            int attempts,
-            LookupResult found,
-            MissReason reason,
-            String detail) {
-        switch (decision) {
-            case SERVE -> hit(exchange, cacheRequest, attempts, found, ttl(found), detail);
-            case SERVE_STALE -> {
-                counters.servedStale.increment();
-                hit(exchange, cacheRequest, attempts, found, staleTtl(found), detail);
-            }
-            case SERVE_AND_REVALIDATE -> {
-                missHandler.refresh(exchange, cacheRequest, found.stale(Fallback.ALLOWED));
-                counters.servedStale.increment();
-                hit(exchange, cacheRequest, attempts, found, staleTtl(found), detail);
-            }
-
-            case VALIDATE -> {
-                countMiss(exchange, cacheRequest, attempts, reason);
-                validate(exchange, cacheRequest, attempts, found, Fallback.ALLOWED);
-            }
-            case REFETCH -> {
-                countMiss(exchange, cacheRequest, attempts, reason);
-                validate(exchange, cacheRequest, attempts, found, Fallback.FORBIDDEN);
-            }
-            case REMOVE -> {
-                store.slab().remove(found.handle());
-                store.slab().release(found.handle());
-                countMiss(exchange, cacheRequest, attempts, reason);
-                miss(exchange, cacheRequest, attempts);
-            }
-            case REJECT -> {
-                store.slab().release(found.handle());
-                countMiss(exchange, cacheRequest, attempts, reason);
-                syntheticResponses.partitioned(exchange);
-            }
-            case GATEWAY_TIMEOUT -> {
-                store.slab().release(found.handle());
-                countMiss(exchange, cacheRequest, attempts, reason);
-                syntheticResponses.onlyIfCached(exchange);
-            }
-        }
-    }
-
-    private void validate(
-            Exchange exchange,
-            CacheRequest cacheRequest,
-            int attempts,
-            LookupResult found,
-            Fallback fallback) {
-        missHandler.fetch(exchange, cacheRequest, attempts, found.stale(fallback), this::lookUp);
-    }
-
-    /** Counts a miss. Only a request's first lookup counts, not those after a fill. */
-    private void countMiss(
-            Exchange exchange, CacheRequest cacheRequest, int attempts, MissReason reason) {
-        if (attempts == 0 && cacheRequest.peer() == null) {
-            counters.misses.increment();
-            exchange.missed(reason);
-        }
-    }
-
-    private long ttl(LookupResult found) {
-        return found.head().freshness().ttlSeconds(clock.millis());
-    }
-
-    /** Negative also after a soft purge, which is not in the stored head before the next sweep. */
-    private long staleTtl(LookupResult found) {
-        return Math.min(ttl(found), -1);
-    }
-
-    private void hit(
-            Exchange exchange,
-            CacheRequest cacheRequest,
-            int attempts,
-            LookupResult found,
-            long ttl,
-            String detail) {
-        PeerRequestInfo peer = cacheRequest.peer();
-        if (attempts == 0 && peer == null) {
-            counters.hits.increment();
-            if (!detail.isEmpty()) {
-                counters.servedUnleased.increment();
-            }
-        }
-        store.served(found.handle());
-        scrubber.served(found.handle());
-        compressor.submit(found.handle(), found.head());
-
-        long length = found.head().bodyLength(store.slab().bodyLength(found.handle()));
-        SelectedResponse selectedResponse =
-                SelectedResponse.published(
-                        store, found.handle(), found.head(), cacheRequest.head().fields());
-        observerNotifier.hit(exchange, cacheRequest, found.head(), length, ttl, attempts);
+        SelectedResponse response = SelectedResponse.published(store, handle, head, Fields.EMPTY);
         responder.send(
                 exchange,
-                peer,
-                selectedResponse,
-                new CacheStatus.Hit(ttl, detail),
-                counters.bytesFromCache);
+                request.peer(),
+                response,
+                new CacheStatus.Hit(0, ""),
+                counters.bytesToPeers);
     }
 
-    private void missAbsent(Exchange exchange, CacheRequest cacheRequest, int attempts) {
-        if (attempts == 0) {
-            countMiss(exchange, cacheRequest, attempts, whyAbsent(cacheRequest.key()));
+    /**
+     * Forwards a request that the cache cannot serve. Invalidates what an unsafe one may change.
+     */
+    public void forward(Exchange exchange, CacheRequest request) {
+        Route route = request.route();
+        CacheStatus.Reason reason =
+                route != null && !route.isCached()
+                        ? CacheStatus.Reason.BYPASS
+                        : exchange.request().isRead()
+                                ? CacheStatus.Reason.REQUEST
+                                : CacheStatus.Reason.METHOD;
+        exchange.missed(MissReason.UNCACHEABLE);
+        Relay.forward(this, exchange, request, reason);
+    }
+
+    /**
+     * Returns the head of an acquired object. Returns null for {@link Slab#NONE}, and after
+     * releasing an object whose head cannot be read.
+     */
+    @Nullable StoredHead headOrRelease(long handle) {
+        if (handle == Slab.NONE) {
+            return null;
         }
-        miss(exchange, cacheRequest, attempts);
-    }
-
-    private MissReason whyAbsent(String cacheKey) {
-        if (activeFills.isUncacheable(cacheKey)) {
-            return MissReason.UNCACHEABLE;
+        StoredHead head = StoredHead.read(store.slab().meta(handle));
+        if (head == null) {
+            store.slab().release(handle);
         }
-        byte[] key = CacheKey.bytes(cacheKey);
-        MissReason removal = store.removedKeys().reason(store.slab().keyHash(key));
-        return removal != null
-                ? removal
-                : variants.exists(key) ? MissReason.VARIANT : MissReason.FIRST;
+        return head;
     }
 
-    private void miss(Exchange exchange, CacheRequest cacheRequest, int attempts) {
-        String key = cacheRequest.key();
-        // Fills look for uploads themselves, but only on other edges.
-        if (CacheKey.isPage(key)
-                || (!stagedPuts.isStaged(key)
-                        && (cacheRequest.peer() != null || isFilled(cacheRequest)))) {
-            forward(exchange, cacheRequest, attempts, isFilled(cacheRequest));
-            return;
-        }
-        Runnable again = () -> lookUp(exchange, cacheRequest, attempts + 1);
-        uploadLookup.find(
-                exchange,
-                cacheRequest,
-                result -> {
-                    switch (result) {
-                        case Result.Here(long handle, StoredHead head, long seenIndex) ->
-                                handleFound(
-                                        exchange,
-                                        cacheRequest,
-                                        attempts + 1,
-                                        new LookupResult(handle, head, seenIndex));
-                        case Result.Listed() ->
-                                forward(
-                                        exchange,
-                                        cacheRequest,
-                                        attempts,
-                                        cacheRequest.peer() == null
-                                                || cacheRequest.route() != null);
-                        case Result.Absent() ->
-                                forward(exchange, cacheRequest, attempts, isFilled(cacheRequest));
-                        case Result.Undecided() -> {
-                            if (!UploadLookup.retry(exchange, cluster, attempts, again)) {
-                                syntheticResponses.partitioned(exchange);
-                            }
-                        }
-                        case Result.Unconfirmed() -> syntheticResponses.unconfirmed(exchange);
-                    }
-                });
+    /** Returns the number of the latest fill, for {@link CacheRequest#fillsAtArrival}. */
+    public long lastFill() {
+        return fills.lastNumber();
     }
 
-    /** Returns whether a fill gets the response of an origin for a request. */
-    private boolean isFilled(CacheRequest cacheRequest) {
-        return cacheRequest.route() != null
-                && !passThrough.takes(cacheRequest.head(), cacheRequest);
+    /** Returns the number of fills in progress. */
+    public int runningFills() {
+        return fills.running();
     }
 
-    private void forward(
-            Exchange exchange, CacheRequest cacheRequest, int attempts, boolean byFill) {
-        CacheControl.Request directives = CacheControl.ofRequest(cacheRequest.head().fields());
-        if (!Reuse.mayForward(directives, RouteRules.reuse(cacheRequest, directives))) {
-            syntheticResponses.onlyIfCached(exchange);
-        } else if (byFill) {
-            missHandler.fetch(exchange, cacheRequest, attempts, null, this::lookUp);
-        } else if (cacheRequest.route() == null) {
-            syntheticResponses.noOrigin(exchange);
-        } else {
-            passThrough.forward(exchange, cacheRequest, CacheStatus.Reason.URI_MISS);
-        }
+    public UpstreamSelector upstreams() {
+        return upstreams;
+    }
+
+    public SyntheticResponses responses() {
+        return responses;
     }
 }

@@ -2,18 +2,31 @@ package io.neurocache.edge.cache;
 
 import io.neurocache.edge.config.CookieFilter;
 import io.neurocache.edge.config.FieldChanges;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.ReusePolicy;
+import io.neurocache.edge.rules.StaleIfError;
+import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.upstream.ClientRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key and the route of a request, and the peer that sent it. Immutable.
+ * The key and the route of a request, and the peer that sent it. Translates the route into the
+ * parameters of the rules that decide on the request.
  *
  * @param head the request without the fields that the route sets or removes, and for a read without
  *     the cookies that do not pass
@@ -123,5 +136,77 @@ public record CacheRequest(
         return peer.routeIdentity() == routeIdentity()
                 ? this
                 : new CacheRequest(head, key, target, null, fillsAtArrival, peer);
+    }
+
+    /** Returns the origins to call. */
+    OriginGroup group() {
+        return Objects.requireNonNull(route, "no route").originGroup();
+    }
+
+    /** Returns what an upstream may learn of it. */
+    ClientRequest client(Visitor visitor) {
+        return new ClientRequest(head, key, target, route, visitor);
+    }
+
+    /** Returns what to fetch. */
+    FillRequest toFetch(Visitor visitor) {
+        CacheControl.Request directives = CacheControl.ofRequest(head.fields());
+        return new FillRequest(
+                client(visitor),
+                route == null ? null : group(),
+                routeIdentity(),
+                peer != null,
+                storePolicy(),
+                reusePolicy(directives),
+                fillTimeout());
+    }
+
+    /**
+     * Returns the maximum time until a response head arrives, from any upstream. Enough for one
+     * unreachable address and one silent one before the one that responds.
+     */
+    private Duration fillTimeout() {
+        return route == null
+                ? RouteKey.RESPONSE_TIMEOUT.defaultValue()
+                : route.get(RouteKey.CONNECT_TIMEOUT)
+                        .plus(route.get(RouteKey.RESPONSE_TIMEOUT))
+                        .multipliedBy(2);
+    }
+
+    /** Returns what may be stored and for how long it is fresh. */
+    StorePolicy storePolicy() {
+        return route == null ? StorePolicy.DEFAULT : route.storePolicy();
+    }
+
+    /**
+     * Returns how stored responses may be reused. A client's directives are advisory (RFC 9111
+     * §5.2.1) and ignored: otherwise anyone could force requests past a shared edge. Only {@code
+     * only-if-cached} is honored, which causes less work.
+     */
+    ReusePolicy reusePolicy(CacheControl.Request directives) {
+        return new ReusePolicy(
+                route == null ? 0 : route.get(RouteKey.STALE_IF_ERROR).toSeconds(),
+                route == null ? 0 : route.get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
+                directives.onlyIfCached()
+                        ? ReusePolicy.ClientDirectives.HONOR
+                        : ReusePolicy.ClientDirectives.IGNORE);
+    }
+
+    /** Returns whether a stale response may be served while no origin is reachable. */
+    boolean mayServeStale(CacheControl.Request directives, Freshness stored, long nowMillis) {
+        return StaleIfError.decide(
+                        StaleIfError.Kind.BROKEN,
+                        directives,
+                        stored,
+                        nowMillis,
+                        reusePolicy(directives))
+                instanceof StaleIfError.ServeStale;
+    }
+
+    /** Returns what the route asks for once stored responses may no longer be served. */
+    HitDecision.LeaseRule withoutLease() {
+        return route == null || route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL
+                ? HitDecision.LeaseRule.FAIL
+                : HitDecision.LeaseRule.REFETCH;
     }
 }

@@ -71,6 +71,11 @@ enum HitDecision {
         };
     }
 
+    /** Returns whether the stored response is served at once. */
+    boolean isHit() {
+        return this == SERVE || this == SERVE_STALE || this == SERVE_AND_REVALIDATE;
+    }
+
     /**
      * Returns the decision for a peer. A peer treats what it gets as current, so it gets nothing
      * that is stale.

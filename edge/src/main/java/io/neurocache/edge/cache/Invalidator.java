@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Safe from any event loop.
  */
-public final class Invalidator {
+final class Invalidator {
     private static final Logger LOG = LoggerFactory.getLogger(Invalidator.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -64,7 +64,7 @@ public final class Invalidator {
      *
      * @param routes returns the active routes, which know the keys of a URL
      */
-    public Invalidator(
+    Invalidator(
             Variants variants,
             Cluster cluster,
             ObjectCatalog objectCatalog,

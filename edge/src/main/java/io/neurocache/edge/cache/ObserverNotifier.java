@@ -210,10 +210,7 @@ public final class ObserverNotifier {
         long now = clock.millis();
         Storability.Decision decision =
                 Storability.decide(
-                        asGet,
-                        response,
-                        new ResponseTimes(now, now),
-                        RouteRules.store(cacheRequest));
+                        asGet, response, new ResponseTimes(now, now), cacheRequest.storePolicy());
         return decision instanceof Storability.DoNotStore(Storability.Reason reason)
                 ? isRequestedPart(request, reason) ? Storability.Reason.ONE_REQUEST : reason
                 : exchange.requestBodyLength() == 0 ? null : Storability.Reason.REQUEST_BODY;

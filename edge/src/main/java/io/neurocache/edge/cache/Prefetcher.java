@@ -5,23 +5,17 @@ import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Visitor;
-import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
-import io.neurocache.edge.upstream.ClientRequest;
-import io.neurocache.edge.upstream.UpstreamSelector;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,38 +41,17 @@ public final class Prefetcher {
     /** Lets origins and peers distinguish prefetches from clients' requests (Fetch, §2.2). */
     private static final Fields PURPOSE = Fields.of("Sec-Purpose", "prefetch");
 
-    private final ActiveFills activeFills;
-    private final UpstreamSelector upstreams;
+    private final Cache cache;
     private final StoredObjectInspector inspector;
-    private final Supplier<Routes> routes;
-    private final CacheObserver cacheObserver;
-    private final EdgeCounters counters;
     private final EventLoopGroup loops;
     private final Queue<String> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final AtomicInteger waitingChars = new AtomicInteger();
     private final AtomicInteger running = new AtomicInteger();
 
-    /**
-     * Creates a prefetcher.
-     *
-     * @param routes returns the active routes
-     * @param cacheObserver is notified of the end of each prefetch
-     * @param loops run the prefetches
-     */
-    public Prefetcher(
-            ActiveFills activeFills,
-            UpstreamSelector upstreams,
-            StoredObjectInspector inspector,
-            Supplier<Routes> routes,
-            CacheObserver cacheObserver,
-            EdgeCounters counters,
-            EventLoopGroup loops) {
-        this.activeFills = activeFills;
-        this.upstreams = upstreams;
+    /** Creates a prefetcher whose fills run on the event loops of a group. */
+    public Prefetcher(Cache cache, StoredObjectInspector inspector, EventLoopGroup loops) {
+        this.cache = cache;
         this.inspector = inspector;
-        this.routes = routes;
-        this.cacheObserver = cacheObserver;
-        this.counters = counters;
         this.loops = loops;
     }
 
@@ -118,8 +91,8 @@ public final class Prefetcher {
     }
 
     private void drop(String name) {
-        counters.prefetchesDropped.increment();
-        cacheObserver.prefetched(name, false);
+        cache.counters.prefetchesDropped.increment();
+        cache.observer.prefetched(name, false);
     }
 
     private void onEnd() {
@@ -130,12 +103,12 @@ public final class Prefetcher {
     private void fetch(String name, EventLoop loop) {
         RequestHead request = request(name);
         CacheRequest cacheRequest =
-                request == null ? null : cacheRequest(name, request, routes.get());
+                request == null ? null : cacheRequest(name, request, cache.routes.get());
         if (request == null || cacheRequest == null || !hasUpstream(cacheRequest)) {
             drop(name);
             onEnd();
         } else if (inspector.isYoung(cacheRequest)) {
-            cacheObserver.prefetched(name, true);
+            cache.observer.prefetched(name, true);
             onEnd();
         } else {
             fetch(name, cacheRequest, loop);
@@ -146,28 +119,22 @@ public final class Prefetcher {
     private boolean hasUpstream(CacheRequest cacheRequest) {
         Route route = cacheRequest.route();
         return route == null
-                ? upstreams.hasPeers()
-                : route.mayPrefetch() && !upstreams.isFailing(RouteRules.group(cacheRequest));
+                ? cache.upstreams.hasPeers()
+                : route.mayPrefetch() && !cache.upstreams.origins().isFailing(cacheRequest.group());
     }
 
     private void fetch(String name, CacheRequest cacheRequest, EventLoop loop) {
         String key = cacheRequest.key();
-        counters.prefetches.increment();
-        ClientRequest client =
-                new ClientRequest(
-                        cacheRequest.head(),
-                        key,
-                        cacheRequest.target(),
-                        cacheRequest.route(),
-                        Visitor.none(cacheRequest.head().scheme()));
+        cache.counters.prefetches.increment();
+
         StaleResponse stored = inspector.acquireStale(cacheRequest);
         try {
-            activeFills.refresh(
-                    RouteRules.toFetch(client, cacheRequest),
+            cache.fills.refresh(
+                    cacheRequest.toFetch(Visitor.none(cacheRequest.head().scheme())),
                     loop,
                     stored,
                     () -> {
-                        cacheObserver.prefetched(name, inspector.isFresh(key));
+                        cache.observer.prefetched(name, inspector.isFresh(key));
                         onEnd();
                     });
         } finally {

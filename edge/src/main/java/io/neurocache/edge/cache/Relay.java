@@ -2,12 +2,27 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+import io.neurocache.base.Budget;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HopByHop;
+import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.Storability;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,26 +43,95 @@ final class Relay implements OriginListener {
     /** What the call buffers in one direction before it pauses: a window, or queued writes. */
     private static final int CALL_BUFFER_BYTES = 64 << 10;
 
-    /** The callbacks of a relay. */
-    interface Guide {
-        /** Returns the head to send to the client for a head from the origin with an address. */
-        ResponseHead toClient(ResponseHead fromOrigin, String upstream);
+    private static final AttributeKey<Login> LOGIN = AttributeKey.valueOf("login");
 
-        /** Sends an error to the client because the origin sent no response. */
-        void failed(OriginFailure failure);
+    /**
+     * A visitor who has authenticated a connection, with NTLM for example. A proxy may send the
+     * requests of other visitors on it, too. Compared by identity.
+     */
+    private static final class Login {
+        private final InetAddress address;
+
+        Login(InetAddress address) {
+            this.address = address;
+        }
     }
 
+    private final Cache cache;
     private final Exchange exchange;
-    private final Guide guide;
+    private final CacheRequest request;
+    private final CacheStatus.Reason reason;
+    private final Storability.@Nullable Reason notStored;
+    private final long startNanos;
     private @Nullable OriginCall call;
     private Runnable giveUp = () -> {};
     private boolean responded;
     private boolean ended;
     private int heldBytes;
 
-    Relay(Exchange exchange, Guide guide) {
+    /**
+     * Creates a relay that the caller starts.
+     *
+     * @param reason why the request is forwarded, for {@code Cache-Status}
+     * @param notStored why the response is not stored; null if the request bypasses the cache
+     */
+    Relay(
+            Cache cache,
+            Exchange exchange,
+            CacheRequest request,
+            CacheStatus.Reason reason,
+            Storability.@Nullable Reason notStored) {
+        this.cache = cache;
         this.exchange = exchange;
-        this.guide = guide;
+        this.request = request;
+        this.reason = reason;
+        this.notStored = notStored;
+        this.startNanos = cache.clock.nanoTime();
+    }
+
+    /** Forwards a request to the origin, with the reason for {@code Cache-Status}. */
+    static void forward(
+            Cache cache, Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
+        cache.counters.passed.increment();
+        RequestHead plain =
+                cache.upstreams
+                        .requests()
+                        .forwarded(request.unshared(exchange.request()).client(exchange.visitor()));
+        RequestHead head =
+                exchange.isWebSocketRequest()
+                        ? plain.withFields(
+                                plain.fields().toBuilder().set("Upgrade", "websocket").build())
+                        : plain;
+        Relay relay = new Relay(cache, exchange, request, reason, null);
+        OriginClient origins = cache.upstreams.origins();
+        OriginGroup group = request.group();
+        long length = exchange.requestBodyLength();
+        Caller caller =
+                new Caller(Budget.clientOf(exchange.visitor().address()), login(exchange, request));
+        relay.start(() -> origins.send(exchange.eventLoop(), group, head, length, caller, relay));
+    }
+
+    /**
+     * Returns whether the origin may know the client by its connection. Its requests then have to
+     * be forwarded, because they are personal whatever their fields are.
+     */
+    static boolean hasLogin(Exchange exchange, CacheRequest cacheRequest) {
+        return login(exchange, cacheRequest) != null;
+    }
+
+    private static @Nullable Login login(Exchange exchange, CacheRequest cacheRequest) {
+        Attribute<Login> attribute = exchange.connection().attr(LOGIN);
+        InetAddress address = exchange.visitor().address();
+        Login known = attribute.get();
+        if (known != null && known.address.equals(address)) {
+            return known;
+        }
+        if (!Caller.authenticatesConnection(cacheRequest.head())) {
+            return null;
+        }
+        Login login = new Login(address);
+        attribute.set(login);
+        return login;
     }
 
     /**
@@ -55,7 +139,7 @@ final class Relay implements OriginListener {
      *
      * @param send starts a call that announces the length of that body
      */
-    void start(Supplier<OriginCall> send) {
+    private void start(Supplier<OriginCall> send) {
         if (exchange.requestBodyLength() == 0) {
             connect(send.get());
             return;
@@ -107,16 +191,50 @@ final class Relay implements OriginListener {
                         && head.status() != 204
                         && head.status() != 304;
         ended = !bodyFollows;
-        exchange.respond(
-                guide.toClient(head, call == null ? "" : call.upstream()),
-                Unpooled.EMPTY_BUFFER,
-                bodyFollows);
+        exchange.respond(toClient(head), Unpooled.EMPTY_BUFFER, bodyFollows);
         if (ended && bodyLength != 0) {
             // The upstream request for a HEAD was a GET, whose body is not needed.
             giveUp.run();
         } else if (head.status() == 101 && call != null) {
             exchange.receiveBody(new Upload(call));
         }
+    }
+
+    private ResponseHead toClient(ResponseHead fromOrigin) {
+        String upstream = call == null ? "" : call.upstream();
+        cache.invalidator.responded(exchange.eventLoop(), exchange.request(), fromOrigin);
+        cache.notifier.passed(exchange, request, fromOrigin, notStored, upstream, startNanos);
+        return PeerRequestInfo.of(exchange.request().fields()) == null
+                ? forClient(fromOrigin)
+                : forPeer(fromOrigin);
+    }
+
+    private ResponseHead forClient(ResponseHead fromOrigin) {
+        Fields.Builder fields =
+                HopByHop.endToEnd(fromOrigin.fields()).toBuilder()
+                        .remove(PeerRequestInfo.NAME)
+                        .remove(TagHashes.FIELD);
+        if (!fromOrigin.fields().contains("Date")) {
+            fields.add("Date", HttpDate.format(cache.clock.millis()));
+        }
+        CacheStatus status =
+                new CacheStatus.Forwarded(
+                        reason,
+                        fromOrigin.status(),
+                        CacheStatus.NO_TTL,
+                        CacheStatus.Storing.NOT_STORED,
+                        CacheStatus.Collapsing.ALONE,
+                        notStored == null ? "" : notStored.detail());
+        fields.add(CacheStatus.NAME, status.after(null));
+        return new ResponseHead(fromOrigin.status(), fields.build());
+    }
+
+    /** Returns the head for a peer, which adds {@code Cache-Status} for its client itself. */
+    private ResponseHead forPeer(ResponseHead fromOrigin) {
+        PeerResponseInfo info = PeerResponseInfo.relayedBy(cache.upstreams.self());
+        Fields.Builder fields = HopByHop.endToEnd(fromOrigin.fields()).toBuilder();
+        fields.set(PeerRequestInfo.NAME, info.fieldValue());
+        return new ResponseHead(fromOrigin.status(), fields.build());
     }
 
     @Override
@@ -150,7 +268,10 @@ final class Relay implements OriginListener {
         if (responded) {
             exchange.abort();
         } else {
-            guide.failed(failure);
+            cache.counters.originFailures.increment();
+            cache.notifier.originFailed(request, failure);
+            cache.notifier.failed(exchange, request, failure.origin());
+            cache.responses.originFailed(exchange, failure, failure.kind().status());
         }
     }
 

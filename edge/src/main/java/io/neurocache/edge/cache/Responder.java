@@ -97,13 +97,12 @@ public final class Responder {
         if (hasPrecondition(request.fields()) && respondToPrecondition(response, now)) {
             return;
         }
-        boolean ranged = selectedResponse.length() > 0 && request.fields().contains("Range");
-        ByteRanges.Selection selection =
-                ranged
-                        ? ByteRanges.select(
-                                request, headOf(selectedResponse), selectedResponse.length(), now)
-                        : new ByteRanges.Whole();
-        switch (selection) {
+        if (selectedResponse.length() <= 0 || !request.fields().contains("Range")) {
+            whole(response);
+            return;
+        }
+        switch (ByteRanges.select(
+                request, headOf(selectedResponse), selectedResponse.length(), now)) {
             case ByteRanges.Whole() -> whole(response);
             case ByteRanges.Single single -> single(response, single);
             case ByteRanges.Multi multi -> multi(response, multi);

@@ -1,11 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.CacheInspector;
@@ -16,12 +12,9 @@ import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredKey;
-import io.neurocache.edge.store.StoredObjects;
-import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the stored objects. Safe from any thread. */
@@ -29,30 +22,12 @@ public final class StoredObjectInspector implements CacheInspector {
     /** An object is prefetched again in the last tenth of its lifetime. */
     private static final int LAST_PART = 10;
 
+    private final Cache cache;
     private final ResponseStore store;
-    private final Variants variants;
-    private final Cluster cluster;
-    private final ActiveFills activeFills;
-    private final Supplier<Routes> routes;
-    private final EdgeClock clock;
 
-    /**
-     * Creates an inspector.
-     *
-     * @param routes returns the active routes
-     */
-    public StoredObjectInspector(
-            StoredObjects objects,
-            Cluster cluster,
-            ActiveFills activeFills,
-            Supplier<Routes> routes,
-            EdgeClock clock) {
-        this.store = objects.store();
-        this.variants = objects.variants();
-        this.cluster = cluster;
-        this.activeFills = activeFills;
-        this.routes = routes;
-        this.clock = clock;
+    public StoredObjectInspector(Cache cache) {
+        this.cache = cache;
+        this.store = cache.store;
     }
 
     @Override
@@ -62,7 +37,7 @@ public final class StoredObjectInspector implements CacheInspector {
 
     @Override
     public boolean mayPrefetch(String name) {
-        Route route = Prefetcher.route(name, routes.get());
+        Route route = Prefetcher.route(name, cache.routes.get());
         return !CacheKey.isConditional(name) && (route == null || route.mayPrefetch());
     }
 
@@ -84,9 +59,9 @@ public final class StoredObjectInspector implements CacheInspector {
     @Override
     public InUse inUse() {
         return new InUse(
-                activeFills.running(),
-                activeFills.unattended(),
-                activeFills.waiting(),
+                cache.fills.running(),
+                cache.fills.unattended(),
+                cache.fills.waiting(),
                 store.slab().heldObjects(),
                 store.pins().pinnedBytes());
     }
@@ -97,15 +72,15 @@ public final class StoredObjectInspector implements CacheInspector {
                 acquire(request.key(), request.routeIdentity()),
                 head -> {
                     Freshness freshness = head.freshness();
-                    long left = freshness.ttlSeconds(clock.millis());
+                    long left = freshness.ttlSeconds(cache.clock.millis());
                     long life = freshness.freshnessLifetimeMillis() / 1_000;
                     return isFresh(request.key(), head) && left > Math.max(1, life / LAST_PART);
                 });
     }
 
     private boolean isFresh(String name, StoredHead head) {
-        return head.freshness().isServable(clock.millis())
-                && head.verdict(cluster.activePurges(), CacheKey.canonical(name))
+        return head.freshness().isServable(cache.clock.millis())
+                && head.verdict(cache.cluster.activePurges(), CacheKey.canonical(name))
                         == Verdict.CURRENT;
     }
 
@@ -129,7 +104,7 @@ public final class StoredObjectInspector implements CacheInspector {
         String key = CacheKey.canonical(name);
         return key.isEmpty() || key.length() > Slab.MAX_KEY_BYTES
                 ? Slab.NONE
-                : variants.acquire(key, route, Fields.EMPTY);
+                : cache.variants.acquire(key, route, Fields.EMPTY);
     }
 
     /**
@@ -138,14 +113,10 @@ public final class StoredObjectInspector implements CacheInspector {
      */
     @Nullable StaleResponse acquireStale(CacheRequest request) {
         long handle = acquire(request.key(), request.routeIdentity());
-        StoredHead head = handle == Slab.NONE ? null : StoredHead.read(store.slab().meta(handle));
-        if (head != null) {
-            return new StaleResponse(handle, head, StaleResponse.Fallback.FORBIDDEN);
-        }
-        if (handle != Slab.NONE) {
-            store.slab().release(handle);
-        }
-        return null;
+        StoredHead head = cache.headOrRelease(handle);
+        return head == null
+                ? null
+                : new StaleResponse(handle, head, StaleResponse.Fallback.FORBIDDEN);
     }
 
     /** Releases the result of {@link #acquireStale}. */

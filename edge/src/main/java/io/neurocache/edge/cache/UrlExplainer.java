@@ -1,14 +1,11 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.explain.KeyHistory;
 import io.neurocache.edge.explain.OriginResponse;
-import io.neurocache.edge.explain.RequestHistory;
 import io.neurocache.edge.explain.StoredCopy;
 import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.http.Fields;
@@ -17,10 +14,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
-import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.store.StoredObjects;
-import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.Slab;
 import java.util.Comparator;
 import java.util.function.Supplier;
@@ -29,30 +23,17 @@ import org.jspecify.annotations.Nullable;
 /** Collects what the edge knows of a URL. Never sends a request. Safe from any thread. */
 public final class UrlExplainer {
 
-    private final ResponseStore store;
-    private final Variants variants;
-    private final Cluster cluster;
+    private final Cache cache;
     private final Supplier<NameParser> names;
-    private final RequestHistory history;
-    private final EdgeClock clock;
 
     /**
      * Creates an explainer.
      *
      * @param names returns the parser for the active routes
      */
-    public UrlExplainer(
-            StoredObjects objects,
-            Cluster cluster,
-            Supplier<NameParser> names,
-            RequestHistory history,
-            EdgeClock clock) {
-        this.store = objects.store();
-        this.variants = objects.variants();
-        this.cluster = cluster;
+    public UrlExplainer(Cache cache, Supplier<NameParser> names) {
+        this.cache = cache;
         this.names = names;
-        this.history = history;
-        this.clock = clock;
     }
 
     /**
@@ -65,7 +46,7 @@ public final class UrlExplainer {
      */
     public UrlReport explain(String url, RequestHead question) {
         NameParser parser = names.get();
-        String last = history.lastPage();
+        String last = cache.history.lastPage();
         String lastHost = last.isEmpty() ? question.authority() : CacheKey.authority(last);
         String text = url.strip();
         if (parser.routes().sites().hosts().isEmpty()
@@ -102,7 +83,7 @@ public final class UrlExplainer {
 
     /** Adds hits to the history of a key. */
     public void addHits(String key, int count) {
-        history.addHits(key, count);
+        cache.history.addHits(key, count);
     }
 
     private static RequestHead get(String scheme, String authority, String target) {
@@ -119,7 +100,7 @@ public final class UrlExplainer {
             copy = copy(other, request.routeIdentity());
             key = copy == null ? key : other;
         }
-        KeyHistory known = history.find(key);
+        KeyHistory known = cache.history.find(key);
         return new UrlReport(
                 request.head(),
                 key,
@@ -131,14 +112,16 @@ public final class UrlExplainer {
 
     private @Nullable StoredCopy copy(String key, long route) {
         long handle =
-                key.length() > Slab.MAX_KEY_BYTES ? Slab.NONE : variants.acquireAny(key, route);
+                key.length() > Slab.MAX_KEY_BYTES
+                        ? Slab.NONE
+                        : cache.variants.acquireAny(key, route);
         if (handle == Slab.NONE) {
             return null;
         }
         try {
-            StoredHead head = StoredHead.read(store.slab().meta(handle));
+            StoredHead head = StoredHead.read(cache.store.slab().meta(handle));
             Verdict verdict =
-                    head == null ? Verdict.PURGED : head.verdict(cluster.activePurges(), key);
+                    head == null ? Verdict.PURGED : head.verdict(cache.cluster.activePurges(), key);
             if (head == null || verdict == Verdict.PURGED) {
                 return null;
             }
@@ -146,12 +129,14 @@ public final class UrlExplainer {
             return new StoredCopy(
                     head.status(),
                     OriginResponse.shown(new ResponseHead(head.status(), head.fields())),
-                    verdict == Verdict.CURRENT ? freshness : freshness.staleFrom(clock.millis()),
+                    verdict == Verdict.CURRENT
+                            ? freshness
+                            : freshness.staleFrom(cache.clock.millis()),
                     head.provenance() == StoredHead.Provenance.UPLOAD,
-                    store.bodyLength(handle),
-                    variants.count(key));
+                    cache.store.bodyLength(handle),
+                    cache.variants.count(key));
         } finally {
-            store.slab().release(handle);
+            cache.store.slab().release(handle);
         }
     }
 }

@@ -1,23 +1,13 @@
 /**
- * The cache itself: from a request to a stored, fetched or forwarded response.
+ * The cache itself: from a request to a stored, fetched or relayed response.
  *
- * <p><b>A hit.</b>
+ * <p>{@link Cache} gets a {@link CacheRequest}, the key and route of a request, and explains why a
+ * hit is safe. A {@link Lookup} finds the stored response, and {@link HitDecision} combines the
+ * rules of HTTP, the active purges and the lease. {@link Responder} sends the head, a range or a
+ * 304, and {@link BodySender} the body. After a miss the lookup waits for a fill. A {@link Relay}
+ * passes on what must not be shared.
  *
- * <ol>
- *   <li>{@link Cache} gets a {@link CacheRequest}: the key and route of a request. It finds the
- *       stored response by key and Vary.
- *   <li>{@link HitDecision} combines the rules of HTTP, the active purges and the lease: serve it,
- *       validate it, or treat the request as a miss.
- *   <li>{@link Responder} sends the head, a range or a 304, and {@link BodySender} the body.
- * </ol>
- *
- * <p><b>A miss.</b>
- *
- * <ol>
- *   <li>{@link MissHandler} lets the request wait for a fill and turns the outcome into its
- *       response. {@link RouteRules} says what to fetch, and by which rules.
- *   <li>{@link PassThrough} forwards requests that cannot share a response. A {@link Relay} passes
- *       a response that must not be shared to its client.
- * </ol>
+ * <p>Unless a class says otherwise, it is safe from any thread, and each exchange is handled on its
+ * event loop.
  */
 package io.neurocache.edge.cache;

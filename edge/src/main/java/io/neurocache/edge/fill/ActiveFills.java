@@ -7,6 +7,7 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.context.EdgeContext;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
@@ -21,8 +22,8 @@ import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
-import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
 import java.util.Objects;
@@ -78,7 +79,6 @@ public final class ActiveFills {
             Variants variants,
             Cluster cluster,
             UpstreamSelector upstreams,
-            UpstreamRequestBuilder requests,
             CacheObserver observer,
             RequestHistory history,
             Compressor compressor,
@@ -129,36 +129,27 @@ public final class ActiveFills {
     /**
      * Creates an empty table.
      *
-     * @param observer is notified of stored responses
-     * @param history is told of responses that are not stored in the end
-     * @param compressor compresses them
+     * @param history gets the responses that are not stored in the end
      */
     public ActiveFills(
-            ResponseStore store,
-            Variants variants,
-            Cluster cluster,
+            EdgeContext context,
+            StoredObjects objects,
             UpstreamSelector upstreams,
-            UpstreamRequestBuilder requests,
-            CacheObserver observer,
             RequestHistory history,
-            Compressor compressor,
-            EdgeCounters counters,
-            Limits limits,
-            EdgeClock clock) {
-        this.unattended = new Budget(limits.maxFills());
+            Compressor compressor) {
+        this.unattended = new Budget(context.limits().maxFills());
         this.shared =
                 new Shared(
-                        store,
-                        variants,
-                        cluster,
+                        objects.store(),
+                        objects.variants(),
+                        context.cluster(),
                         upstreams,
-                        requests,
-                        observer,
+                        context.observer(),
                         history,
                         compressor,
-                        counters,
-                        limits,
-                        clock,
+                        context.counters(),
+                        context.limits(),
+                        context.clock(),
                         new UncacheableKeys(),
                         new UncacheableKeys(),
                         new UncacheableKeys(),
@@ -281,7 +272,7 @@ public final class ActiveFills {
 
     private Fill newFill(
             String key, FillRequest request, EventLoop loop, @Nullable StaleResponse stale) {
-        return new Fill(this, shared, key, request, loop, lastNumber.incrementAndGet(), stale);
+        return new Fill(this, key, request, loop, lastNumber.incrementAndGet(), stale);
     }
 
     /** A fill, and whether the caller has to start it. Null if none is needed. */
@@ -318,6 +309,10 @@ public final class ActiveFills {
     }
 
     // ---- For the fills.
+
+    Shared shared() {
+        return shared;
+    }
 
     /** Removes a fill that no other request can join anymore. */
     void remove(String key, Fill fill) {

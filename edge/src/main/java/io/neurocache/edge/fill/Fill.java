@@ -142,14 +142,13 @@ final class Fill implements OriginListener {
      */
     Fill(
             ActiveFills fills,
-            ActiveFills.Shared shared,
             String fillKey,
             FillRequest request,
             EventLoop loop,
             long number,
             @Nullable StaleResponse stale) {
         this.fills = fills;
-        this.shared = shared;
+        this.shared = fills.shared();
         this.fillKey = fillKey;
         this.request = request;
         this.loop = loop;
@@ -233,7 +232,7 @@ final class Fill implements OriginListener {
                     !fillKey.isEmpty()
                             && (cluster.isLeased(cluster.appliedIndex())
                                     || !CacheKey.isPage(request.key()));
-            FetchRequest fetch = request.toFetch(shared.requests(), stored, usesPeers);
+            FetchRequest fetch = request.toFetch(shared.upstreams().requests(), stored, usesPeers);
             call = shared.upstreams().fetch(loop, fetch, this);
             isSent = true;
         } finally {
@@ -490,16 +489,9 @@ final class Fill implements OriginListener {
             relay(received, bodyLength, Storability.Reason.NO_ROOM);
             return;
         }
-        FillResponse stored =
-                new FillResponse(
-                        shared,
-                        purgeGuard,
-                        placement,
-                        writer,
-                        meta,
-                        bodyLength,
-                        loop,
-                        this::continueForReaders);
+        FillBody body =
+                new FillBody(shared.store(), writer, bodyLength, loop, this::continueForReaders);
+        FillResponse stored = new FillResponse(shared, purgeGuard, placement, writer, meta, body);
         response = stored;
         state = State.STREAMING;
         stored.reserve(0, client, this::dismissLater);

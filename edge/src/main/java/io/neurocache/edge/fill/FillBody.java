@@ -67,6 +67,11 @@ final class FillBody {
         this.onReaderProgress = onReaderProgress;
     }
 
+    /** Returns its length in bytes, -1 if unknown. */
+    long length() {
+        return length;
+    }
+
     /** Returns whether the body has outgrown the slab. */
     boolean isOverflowing() {
         return tail != null;

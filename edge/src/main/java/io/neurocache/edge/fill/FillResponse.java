@@ -43,8 +43,6 @@ final class FillResponse {
      *
      * @param writer writes the body to the slab; owned by this instance from now on
      * @param meta the encoded head, as passed to the writer
-     * @param length of the body in bytes, -1 if unknown
-     * @param onReaderProgress called when readers make progress; see {@link FillBody}
      */
     FillResponse(
             ActiveFills.Shared shared,
@@ -52,17 +50,15 @@ final class FillResponse {
             Variants.Placement placement,
             ObjectWriter writer,
             byte[] meta,
-            long length,
-            EventLoop loop,
-            Runnable onReaderProgress) {
+            FillBody body) {
         this.shared = shared;
         this.purgeGuard = purgeGuard;
         this.placement = placement;
         this.writer = writer;
         this.meta = meta;
         this.head = StoredHead.of(meta);
-        this.length = length;
-        this.body = new FillBody(shared.store(), writer, length, loop, onReaderProgress);
+        this.length = body.length();
+        this.body = body;
     }
 
     Variants.Placement placement() {

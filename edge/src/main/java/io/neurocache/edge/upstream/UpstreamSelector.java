@@ -51,6 +51,8 @@ public final class UpstreamSelector {
 
     private final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
 
+    private final UpstreamRequestBuilder requests = new UpstreamRequestBuilder(this::pseudonym);
+
     /** Stands for the ID of the cluster while that is unknown. */
     private final int ownId;
 
@@ -111,8 +113,13 @@ public final class UpstreamSelector {
         return request.withFields(fields.set("Cache-Control", "only-if-cached").build());
     }
 
+    /** Returns what writes the requests that upstreams get. */
+    public UpstreamRequestBuilder requests() {
+        return requests;
+    }
+
     /** Returns the name of the cluster in Via. It is the same on all edges. */
-    public String pseudonym() {
+    private String pseudonym() {
         long id = peerSet.clusterId();
         return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));
     }
@@ -130,16 +137,6 @@ public final class UpstreamSelector {
     /** Returns whether there are peers. */
     public boolean hasPeers() {
         return peerCount() > 0;
-    }
-
-    /** Returns whether recent requests to all addresses of an origin failed. */
-    public boolean isFailing(OriginGroup group) {
-        return origins.isFailing(group);
-    }
-
-    /** Returns true if the caller should check whether a failing origin has recovered. */
-    public boolean takeRetry(OriginGroup group) {
-        return origins.takeRetry(group);
     }
 
     /**
@@ -279,7 +276,7 @@ public final class UpstreamSelector {
         return peers;
     }
 
-    OriginClient origins() {
+    public OriginClient origins() {
         return origins;
     }
 

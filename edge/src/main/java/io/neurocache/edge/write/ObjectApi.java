@@ -1,10 +1,10 @@
 package io.neurocache.edge.write;
 
 import io.neurocache.edge.cache.SyntheticResponses;
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NameParser;
+import io.neurocache.edge.context.EdgeContext;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
@@ -58,20 +58,15 @@ public final class ObjectApi {
      * Creates the API for the objects of this edge.
      *
      * @param names returns the parser for the active routes, which know the keys of a URL
-     * @param observer is notified of stored objects
      */
     public ObjectApi(
+            EdgeContext context,
             StoredObjects objects,
             StagedPutResolver resolver,
             UpstreamSelector upstreams,
-            Cluster cluster,
-            ObjectCatalog objectCatalog,
             Supplier<NameParser> names,
-            SyntheticResponses responses,
-            CacheObserver observer,
-            EdgeCounters counters,
-            Limits limits,
-            EdgeEnvironment environment) {
+            SyntheticResponses responses) {
+        Limits limits = context.limits();
         this.shared =
                 new Shared(
                         objects.store(),
@@ -80,19 +75,19 @@ public final class ObjectApi {
                         resolver,
                         upstreams,
                         new KeyLocks(limits.maxWaiters()),
-                        cluster,
+                        context.cluster(),
                         new ClusterCommands(
-                                cluster,
-                                objectCatalog,
+                                context.cluster(),
+                                context.catalog(),
                                 () -> names.get().routes(),
                                 responses,
-                                environment.clock()),
+                                context.clock()),
                         names,
                         responses,
-                        observer,
-                        counters,
+                        context.observer(),
+                        context.counters(),
                         Math.min(objects.store().maxBodyBytes(), limits.maxBodyBytes()),
-                        environment);
+                        context.environment());
     }
 
     /** Handles {@code PUT /cache/{key}}. */

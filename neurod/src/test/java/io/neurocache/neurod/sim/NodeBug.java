@@ -9,8 +9,8 @@ enum NodeBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
             636,
             NodeBug::hasStalls,
-            "edge/cache/Cache.java",
-            "cluster.isLeased([found.seenIndex()])",
+            "edge/cache/Lookup.java",
+            "leased = cluster.isLeased([seenIndex])",
             "cluster.appliedIndex()"),
     PURGED_RESPONSE_IS_SHARED(
             34,
@@ -63,7 +63,7 @@ enum NodeBug {
     HIT_WITHOUT_A_LEASE(
             29,
             NodeBug::hasPartitions,
-            "edge/cache/Cache.java",
+            "edge/cache/Lookup.java",
             "boolean isCovered = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(

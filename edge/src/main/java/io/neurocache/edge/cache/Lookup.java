@@ -1,0 +1,670 @@
+package io.neurocache.edge.cache;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.base.InvariantViolation;
+import io.neurocache.edge.catalog.ObjectCatalog.Known;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.fill.FillRequest;
+import io.neurocache.edge.fill.FillResult;
+import io.neurocache.edge.fill.StaleResponse;
+import io.neurocache.edge.fill.StaleResponse.Fallback;
+import io.neurocache.edge.fill.WaitingRequest;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.insight.CacheObserver.ResponseKind;
+import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.insight.MissReason;
+import io.neurocache.edge.rules.CacheControl;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.Conditional;
+import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.Reuse;
+import io.neurocache.edge.rules.StaleIfError;
+import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.rules.VaryKey;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.slab.Slab;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to serve a GET or HEAD request: from the slab, by a fill or by the origin. {@link
+ * Cache} explains the order of its steps. A request that has to look again gets a new lookup.
+ *
+ * <pre>
+ * State      Event                                    Result
+ * ---------  ---------------------------------------  -------------------------------------------
+ * LOOKING    a response that may be served            DONE: a hit
+ *            one that must be validated or refetched  WAITING, with it as the stale response
+ *            none, and a fill can get it              WAITING
+ *            none, and the key may have an upload     LOCATING
+ *            none, and the response is for it alone   DONE: a {@link Relay} takes over
+ *            overtaken by a sweep or a new lease      LOOKING
+ *            no lease, or only-if-cached              DONE: an error
+ * LOCATING   the upload is staged here and confirmed  DONE: the next lookup checks and serves it
+ *            listed elsewhere, or there is none       WAITING, or DONE: relayed, or 404
+ *            the catalog cannot tell                  DONE: the next lookup, after a pause
+ * WAITING    the fill has a response                  DONE: served or relayed
+ *            the response is purged, or for others    DONE: the next lookup
+ *            it is another variant                    WAITING, for another fill
+ *            the upstream failed                      DONE: the stale response, or an error
+ * any        the client left                          DONE
+ * </pre>
+ *
+ * <p>It owns a reference to the stored response that it found. Each way to DONE releases that or
+ * passes it to the {@link Responder}.
+ *
+ * <p>While it waits, it belongs to the event loop of the fill; otherwise to that of the exchange.
+ */
+final class Lookup implements WaitingRequest, Exchange.Listener {
+
+    /** Marks a hit in Cache-Status that no lease covers. */
+    private static final String LEASE_LOST = "lease-lost";
+
+    /** The pauses between attempts to get an upload double from 1 ms up to this. */
+    private static final Duration MAX_PAUSE = Duration.ofMillis(250);
+
+    /** They take 14 s, which outlasts the lease of a node that has died. */
+    private static final int MAX_UPLOAD_ATTEMPTS = 64;
+
+    /** They take less than a second. */
+    private static final int MAX_UNLEASED_ATTEMPTS = 10;
+
+    // Every hit allocates these fields.
+    private final Cache cache;
+    private final Exchange exchange;
+    private final CacheRequest request;
+
+    /** The number of fills and pauses that the request has waited for. */
+    private int attempts;
+
+    private @Nullable StaleResponse stale;
+    private long waitingSinceNanos;
+    private Runnable whenGone = () -> {};
+    private volatile boolean isGone;
+
+    Lookup(Cache cache, Exchange exchange, CacheRequest request, int attempts) {
+        this.cache = cache;
+        this.exchange = exchange;
+        this.request = request;
+        this.attempts = attempts;
+    }
+
+    /** Looks the object up, and serves it or starts to get it. */
+    void start() {
+        long seenIndex = cache.cluster.appliedIndex();
+        long handle = cache.variants.acquire(key(), routeIdentity(), head().fields());
+        StoredHead head = cache.headOrRelease(handle);
+        if (head != null) {
+            found(handle, head, seenIndex);
+            return;
+        }
+        if (attempts == 0) {
+            countMiss(whyAbsent());
+        }
+        miss();
+    }
+
+    private Lookup next(int nextAttempts) {
+        return new Lookup(cache, exchange, request, nextAttempts);
+    }
+
+    // ---- A response is stored.
+
+    /**
+     * Checks a stored response against the purges, the rules of HTTP and the lease.
+     *
+     * @param handle with a reference, which this lookup takes over
+     * @param seenIndex the applied log index before the handle was acquired
+     */
+    private void found(long handle, StoredHead head, long seenIndex) {
+        Cluster cluster = cache.cluster;
+        CacheControl.Request directives = CacheControl.ofRequest(head().fields());
+        Verdict verdict = head.verdict(cluster.activePurges(), key());
+        long now = cache.clock.millis();
+        Freshness stored = head.freshness().forRequest(head().fields());
+        Freshness freshness = verdict == Verdict.SOFT_PURGED ? stored.staleFrom(now) : stored;
+        Reuse reuse = Reuse.decide(directives, freshness, now, request.reusePolicy(directives));
+        // Checked last, so that it covers any pause during the steps above.
+        boolean leased = cluster.isLeased(seenIndex);
+        Route route = request.route();
+        // No origin knows an object that a client PUT.
+        HitDecision.Source source =
+                route == null || head.provenance() == StoredHead.Provenance.UPLOAD
+                        ? HitDecision.Source.NONE
+                        : HitDecision.Source.ORIGIN;
+        long staleNanos =
+                leased || route == null || source == HitDecision.Source.NONE
+                        ? 0
+                        : route.staleWhenPartitionedNanos();
+        boolean mayServe = leased || cluster.mayServe(seenIndex, staleNanos);
+        if (isSwept(handle, head)
+                || (!mayServe && cluster.mayServe(cluster.appliedIndex(), staleNanos))) {
+            // A purge that the lookup missed may have left the table, or come with a new lease.
+            release(handle);
+            start();
+            return;
+        }
+        count(verdict);
+        boolean isCovered = mayServe || isRecentlyFilled(handle);
+        HitDecision.LeaseRule leaseRule =
+                isCovered ? HitDecision.LeaseRule.SERVE : request.withoutLease();
+        HitDecision decision =
+                HitDecision.of(verdict, reuse, leaseRule, source, directives.onlyIfCached());
+        if (request.peer() != null) {
+            decision = decision.forPeer(source, directives.onlyIfCached());
+        } else if (decision == HitDecision.VALIDATE
+                && request.mayServeStale(directives, freshness, now)) {
+            decision = decideDuringOutage();
+        }
+        if (!isCovered) {
+            cache.counters.unleased.increment();
+        }
+        if (decision.isHit()) {
+            hit(decision, handle, head, mayServe && !leased ? LEASE_LOST : "");
+        } else {
+            countMiss(verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED);
+            replace(decision, handle, head);
+        }
+    }
+
+    /** Returns whether a purge that has left the table may have removed a response. */
+    private boolean isSwept(long handle, StoredHead head) {
+        return head.asOfIndex() < cache.cluster.activePurges().droppedIndex()
+                && !cache.store.isCurrent(handle);
+    }
+
+    private void release(long handle) {
+        cache.store.slab().release(handle);
+    }
+
+    private void count(Verdict verdict) {
+        switch (verdict) {
+            case CURRENT -> {}
+            case SOFT_PURGED -> cache.counters.foundSoftPurged.increment();
+            case PURGED -> cache.counters.foundPurged.increment();
+        }
+    }
+
+    /** Returns whether another request's fill validated the object after this request arrived. */
+    private boolean isRecentlyFilled(long handle) {
+        return cache.fills.isFilledSince(cache.store.slab().sequence(handle), fillsAtArrival());
+    }
+
+    /**
+     * While a response's origins are failing, serves it stale if allowed. One request at a time
+     * revalidates it, which detects when an origin has recovered.
+     */
+    private HitDecision decideDuringOutage() {
+        OriginClient origins = cache.upstreams.origins();
+        OriginGroup group = request.group();
+        if (!origins.isFailing(group)) {
+            return HitDecision.VALIDATE;
+        }
+        return origins.takeRetry(group)
+                ? HitDecision.SERVE_AND_REVALIDATE
+                : HitDecision.SERVE_STALE;
+    }
+
+    private void hit(HitDecision decision, long handle, StoredHead head, String detail) {
+        EdgeCounters counters = cache.counters;
+        ResponseStore store = cache.store;
+        if (decision == HitDecision.SERVE_AND_REVALIDATE) {
+            cache.fills.refresh(
+                    toFetch(),
+                    eventLoop(),
+                    new StaleResponse(handle, head, Fallback.ALLOWED),
+                    () -> {});
+        }
+        long ttl = head.freshness().ttlSeconds(cache.clock.millis());
+        if (decision != HitDecision.SERVE) {
+            counters.servedStale.increment();
+            // A soft purge is not in the stored head before the next sweep.
+            ttl = Math.min(ttl, -1);
+        }
+        if (attempts == 0 && request.peer() == null) {
+            counters.hits.increment();
+            if (!detail.isEmpty()) {
+                counters.servedUnleased.increment();
+            }
+        }
+        store.served(handle);
+        cache.scrubber.served(handle);
+        cache.compressor.submit(handle, head);
+        long length = head.bodyLength(store.slab().bodyLength(handle));
+        SelectedResponse response =
+                SelectedResponse.published(store, handle, head, head().fields());
+        cache.notifier.hit(exchange, request, head, length, ttl, attempts);
+        respond(response, new CacheStatus.Hit(ttl, detail), counters.bytesFromCache);
+    }
+
+    private void respond(SelectedResponse response, CacheStatus status, LongAdder bytes) {
+        cache.responder.send(exchange, request.peer(), response, status, bytes);
+    }
+
+    /** Continues with a stored response that cannot be served as it is. */
+    private void replace(HitDecision decision, long handle, StoredHead head) {
+        switch (decision) {
+            case VALIDATE -> fetch(new StaleResponse(handle, head, Fallback.ALLOWED));
+            case REFETCH -> fetch(new StaleResponse(handle, head, Fallback.FORBIDDEN));
+            case REMOVE -> {
+                cache.store.slab().remove(handle);
+                release(handle);
+                miss();
+            }
+            case REJECT -> {
+                release(handle);
+                cache.responses.partitioned(exchange);
+            }
+            case GATEWAY_TIMEOUT -> {
+                release(handle);
+                cache.responses.onlyIfCached(exchange);
+            }
+            case SERVE, SERVE_STALE, SERVE_AND_REVALIDATE ->
+                    throw new InvariantViolation("a hit is not replaced");
+        }
+    }
+
+    // ---- No response is stored.
+
+    /** Counts a miss. Only a request's first lookup counts, not those after a fill. */
+    private void countMiss(MissReason reason) {
+        if (attempts == 0 && request.peer() == null) {
+            cache.counters.misses.increment();
+            exchange.missed(reason);
+        }
+    }
+
+    private MissReason whyAbsent() {
+        if (cache.fills.isUncacheable(key())) {
+            return MissReason.UNCACHEABLE;
+        }
+        byte[] key = CacheKey.bytes(key());
+        MissReason removal = cache.store.removedKeys().reason(cache.store.slab().keyHash(key));
+        return removal != null
+                ? removal
+                : cache.variants.exists(key) ? MissReason.VARIANT : MissReason.FIRST;
+    }
+
+    private void miss() {
+        // Fills look for uploads themselves, but only on other edges.
+        if (CacheKey.isPage(key())
+                || (!cache.stagedPuts.isStaged(key()) && (request.peer() != null || isFilled()))) {
+            askUpstream(isFilled());
+        } else {
+            new UploadSearch().start();
+        }
+    }
+
+    /**
+     * Returns whether a fill gets the response of an origin. If that would not be stored anyway,
+     * the origin should evaluate conditions and ranges itself.
+     */
+    private boolean isFilled() {
+        if (request.route() == null) {
+            return false;
+        }
+        RequestHead head = head();
+        boolean isForOne = !Storability.mayCollapse(head) || cache.fills.isUncacheable(key());
+        return !head.method().equals("HEAD")
+                && !Storability.asksForEvents(head)
+                && !cache.fills.isTooLarge(key())
+                && !(isForOne && Conditional.mayGetPartialResponse(head.fields()));
+    }
+
+    private void askUpstream(boolean byFill) {
+        CacheControl.Request directives = CacheControl.ofRequest(head().fields());
+        if (!Reuse.mayForward(directives, request.reusePolicy(directives))) {
+            cache.responses.onlyIfCached(exchange);
+        } else if (byFill) {
+            fetch(null);
+        } else if (request.route() == null) {
+            cache.responses.noOrigin(exchange);
+        } else {
+            forward();
+        }
+    }
+
+    /** Waits for a fill, and keeps the stored response that it found until then. */
+    private void fetch(@Nullable StaleResponse found) {
+        stale = found;
+        waitingSinceNanos = cache.clock.nanoTime();
+        if (request.route() != null && Relay.hasLogin(exchange, request)) {
+            forward();
+        } else {
+            cache.fills.fetch(this);
+        }
+    }
+
+    // ---- Uploads.
+
+    /** Schedules another attempt after a pause. Returns false if there have been too many. */
+    private boolean pause(int earlier, Runnable attempt) {
+        Cluster cluster = cache.cluster;
+        boolean hasLease = cluster.isLeased(cluster.appliedIndex());
+        if (earlier >= (hasLease ? MAX_UPLOAD_ATTEMPTS : MAX_UNLEASED_ATTEMPTS)) {
+            return false;
+        }
+        long millis = Math.min(MAX_PAUSE.toMillis(), 1L << Math.min(earlier, Integer.SIZE));
+        var _ = eventLoop().schedule(attempt, millis, TimeUnit.MILLISECONDS);
+        return true;
+    }
+
+    /**
+     * Finds out from the catalog whether the key has an upload. While a write of the key is not
+     * confirmed, another node may still serve the old version, so the request waits.
+     */
+    private final class UploadSearch implements Exchange.Listener {
+        private final long seenIndex = cache.cluster.appliedIndex();
+
+        /** Held while waiting, so that further writes cannot starve the request. */
+        private long staged = Slab.NONE;
+
+        private boolean isClosed;
+
+        void start() {
+            exchange.setListener(this);
+            cache.catalog.locate(List.of(key()), found -> exchange.execute(() -> located(found)));
+        }
+
+        private void located(List<Known> found) {
+            if (isClosed) {
+                return;
+            }
+            if (!found.isEmpty() && found.getFirst().isUpload(cache.clock.millis())) {
+                Known known = found.getFirst();
+                staged = cache.stagedPuts.acquire(known.key(), known.version());
+                if (staged == Slab.NONE) {
+                    askHolders();
+                } else {
+                    await(known.putIndex(), 0, () -> serveStaged(known));
+                }
+            } else if (request.route() != null || request.peer() != null) {
+                askUpstream(isFilled());
+            } else if (cache.cluster.isLeased(seenIndex)) {
+                // A 404 must not precede a 200 of a node that has yet to apply a deletion.
+                await(cache.cluster.lastPurgeIndex(), 0, () -> askUpstream(false));
+            } else if (!pause(attempts, next(attempts + 1)::start)) {
+                cache.responses.partitioned(exchange);
+            }
+        }
+
+        private void askHolders() {
+            askUpstream(request.peer() == null || request.route() != null);
+        }
+
+        private void await(long index, int checks, Runnable confirmed) {
+            if (isClosed) {
+                return;
+            }
+            if (cache.resolver.isConfirmed(index)) {
+                confirmed.run();
+            } else if (!pause(checks, () -> await(index, checks + 1, confirmed))) {
+                releaseStaged();
+                cache.responses.unconfirmed(exchange);
+            }
+        }
+
+        private void serveStaged(Known known) {
+            StoredHead head = StoredHead.read(cache.store.slab().meta(staged));
+            if (head == null) {
+                releaseStaged();
+                askHolders();
+                return;
+            }
+            cache.resolver.publish(known);
+            long handle = staged;
+            staged = Slab.NONE;
+            byte[] meta = head.withIndex(head.freshness(), known.putIndex());
+            next(attempts + 1).found(handle, StoredHead.of(meta), seenIndex);
+        }
+
+        private void releaseStaged() {
+            if (staged != Slab.NONE) {
+                release(staged);
+                staged = Slab.NONE;
+            }
+        }
+
+        @Override
+        public void writable() {}
+
+        @Override
+        public void closed(boolean complete) {
+            isClosed = true;
+            releaseStaged();
+        }
+    }
+
+    // ---- While it waits for a fill.
+
+    @Override
+    public String key() {
+        return request.key();
+    }
+
+    @Override
+    public long routeIdentity() {
+        return request.routeIdentity();
+    }
+
+    @Override
+    public RequestHead head() {
+        return request.head();
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return exchange.eventLoop();
+    }
+
+    @Override
+    public long fillsAtArrival() {
+        return request.fillsAtArrival();
+    }
+
+    @Override
+    public int attempts() {
+        return attempts;
+    }
+
+    @Override
+    public @Nullable StaleResponse stale() {
+        return stale;
+    }
+
+    @Override
+    public FillRequest toFetch() {
+        return request.toFetch(exchange.visitor());
+    }
+
+    @Override
+    public void interim(ResponseHead head) {
+        exchange.interim(head);
+    }
+
+    @Override
+    public void whenGone(Runnable action) {
+        whenGone = action;
+        exchange.setListener(this);
+    }
+
+    @Override
+    public boolean isGone() {
+        return isGone;
+    }
+
+    @Override
+    public void writable() {}
+
+    @Override
+    public void closed(boolean complete) {
+        if (!complete) {
+            isGone = true;
+            whenGone.run();
+        }
+    }
+
+    // ---- The outcomes of a fill.
+
+    /** Continues on the exchange's event loop, at once if that is the current thread. */
+    private void onLoop(Runnable work) {
+        if (eventLoop().inEventLoop()) {
+            work.run();
+        } else {
+            eventLoop().execute(work);
+        }
+    }
+
+    /** Continues there without the stale response, which is no longer needed. */
+    private void finish(Runnable work) {
+        StaleResponse held = stale;
+        stale = null;
+        if (held != null) {
+            release(held.handle());
+        }
+        onLoop(work);
+    }
+
+    @Override
+    public void serve(FillResult result) {
+        LongAdder bytes =
+                result.kind() == ResponseKind.VALIDATED
+                        ? cache.counters.bytesFromCache
+                        : result.source().isPeer()
+                                ? cache.counters.bytesFromPeers
+                                : cache.counters.bytesFromOrigin;
+        finish(() -> {
+            cache.notifier.fetched(exchange, request, result);
+            respond(result.response(), result.status(), bytes);
+        });
+    }
+
+    @Override
+    public void serveStale(int originStatus) {
+        StaleResponse held = stale;
+        if (held == null || held.fallback() == Fallback.FORBIDDEN) {
+            retry();
+            return;
+        }
+        if (request.peer() != null) {
+            // It could not tell that a soft purge has made the response stale.
+            finish(() -> cache.responses.unavailable(exchange, "The origin has failed."));
+            return;
+        }
+        cache.counters.servedStale.increment();
+        stale = null;
+        SelectedResponse response =
+                SelectedResponse.published(
+                        cache.store, held.handle(), held.head(), head().fields());
+        CacheStatus status =
+                new CacheStatus.Forwarded(
+                        CacheStatus.Reason.STALE,
+                        originStatus,
+                        CacheStatus.NO_TTL,
+                        CacheStatus.Storing.NOT_STORED,
+                        CacheStatus.Collapsing.ALONE,
+                        originStatus == CacheStatus.NO_STATUS ? "unreachable" : "stale-if-error");
+        onLoop(() -> {
+            cache.notifier.stale(exchange, request, response, waitingSinceNanos);
+            respond(response, status, cache.counters.bytesFromCache);
+        });
+    }
+
+    @Override
+    public OriginListener pass(OriginCall call, Runnable unwanted, Storability.Reason reason) {
+        exchange.missed(MissReason.UNCACHEABLE);
+        Relay relay = new Relay(cache, exchange, request, CacheStatus.Reason.URI_MISS, reason);
+        finish(() -> relay.startBodyless(call, unwanted));
+        return relay;
+    }
+
+    @Override
+    public void forward() {
+        finish(() -> Relay.forward(cache, exchange, request, CacheStatus.Reason.URI_MISS));
+    }
+
+    @Override
+    public void retry() {
+        finish(() -> next(attempts + 1).start());
+    }
+
+    @Override
+    public void retry(VaryKey vary) {
+        onLoop(() -> {
+            attempts++;
+            cache.fills.fetch(this, vary);
+        });
+    }
+
+    @Override
+    public void fail(OriginFailure failure, boolean isPurged) {
+        if (failure.kind() == OriginFailure.Kind.ABSENT) {
+            finish(this::retryUpload);
+            return;
+        }
+        cache.notifier.originFailed(request, failure);
+        switch (decide(failure.kind(), isPurged)) {
+            case StaleIfError.ServeStale() -> serveStale(CacheStatus.NO_STATUS);
+            case StaleIfError.ForwardError() -> error(failure, failure.kind().status());
+            case StaleIfError.Generate(int status) -> error(failure, status);
+        }
+    }
+
+    /** Looks again until a holder serves the upload or the catalog no longer lists it. */
+    private void retryUpload() {
+        long waitedNanos = cache.clock.nanoTime() - waitingSinceNanos;
+        int count = attempts + 1 + (int) (waitedNanos / MAX_PAUSE.toNanos());
+        if (!pause(count, next(count)::start)) {
+            cache.notifier.failed(exchange, request, "");
+            cache.responses.absent(exchange);
+        }
+    }
+
+    /** Decides whether the stale response that it found replaces an error. */
+    private StaleIfError decide(OriginFailure.Kind failure, boolean isPurged) {
+        StaleResponse held = stale;
+        if (held == null || held.fallback() == Fallback.FORBIDDEN || isPurged || isPurged(held)) {
+            return new StaleIfError.Generate(failure.status());
+        }
+        StaleIfError.Kind kind =
+                switch (failure) {
+                    case TIMEOUT -> StaleIfError.Kind.TIMEOUT;
+                    case OVERLOADED -> StaleIfError.Kind.OVERLOADED;
+                    default -> StaleIfError.Kind.BROKEN;
+                };
+        CacheControl.Request directives = CacheControl.ofRequest(head().fields());
+        return held.decide(kind, head(), request.reusePolicy(directives), cache.clock.millis());
+    }
+
+    private boolean isPurged(StaleResponse held) {
+        return held.head().verdict(cache.cluster.activePurges(), key()) == Verdict.PURGED
+                || isSwept(held.handle(), held.head());
+    }
+
+    private void error(OriginFailure failure, int status) {
+        finish(() -> {
+            cache.notifier.failed(exchange, request, failure.origin());
+            cache.responses.originFailed(exchange, failure, status);
+        });
+    }
+
+    @Override
+    public void cancel() {
+        finish(() -> {});
+    }
+}
