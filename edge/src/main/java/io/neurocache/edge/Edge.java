@@ -295,11 +295,6 @@ public final class Edge extends EdgeCore {
         return Objects.requireNonNull(certificates, "the edge is not listening yet");
     }
 
-    /** Returns whether the native epoll transport is in use. */
-    public boolean epoll() {
-        return sockets.threads().epoll();
-    }
-
     /**
      * Stops accepting connections and requests, and waits for those in progress.
      *

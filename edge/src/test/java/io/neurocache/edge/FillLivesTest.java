@@ -13,7 +13,6 @@ import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.Fields;
@@ -22,6 +21,7 @@ import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.tls.PeerKey;
@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -132,7 +133,7 @@ class FillLivesTest {
             channel.freezeTime();
 
             boolean isOverloaded = random.nextInt(4) == 0;
-            Limits limits = Limits.DEFAULTS.with(Limit.MAX_FILLS, isOverloaded ? 3 : 1024);
+            Limits limits = Limits.of(Map.of(Limit.MAX_FILLS, isOverloaded ? 3L : 1024L));
             if (isOverloaded) {
                 SimulatedSite.PATHS.forEach(site::trouble);
             }
@@ -160,9 +161,9 @@ class FillLivesTest {
             core.activate(
                     new Routes(
                             List.of(
-                                    Rule.of(
+                                    Rules.of(
                                             Glob.of("**"),
-                                            List.of(new OriginAddress(false, "origin", 80))))));
+                                            List.of(new OriginAddress(false, "origin", 80, ""))))));
             if (random.nextBoolean()) {
                 PeerAddress address =
                         new PeerAddress("peer", 443, Set.of(KeyFingerprint.ofBytes(new byte[32])));

@@ -163,16 +163,6 @@ public final class Slab implements AutoCloseable {
         return store.descriptors.bodyLength(at(handle));
     }
 
-    /** Returns the length of the key in bytes. */
-    public int keyLength(long handle) {
-        return store.descriptors.keyLength(at(handle));
-    }
-
-    /** Returns the number of meta bytes. */
-    public int metaLength(long handle) {
-        return store.descriptors.metaLength(at(handle));
-    }
-
     /** Returns a copy of the key. */
     public byte[] key(long handle) {
         return store.headSlots.key(at(handle));
@@ -230,11 +220,6 @@ public final class Slab implements AutoCloseable {
      */
     public ByteBuffer buffer(long offset, int length) {
         return store.mappedBuffers.buffer(offset, length);
-    }
-
-    /** Returns the address of the mapping in this process. Add a file offset to it. */
-    public long address() {
-        return store.mappedMemory.segment().address();
     }
 
     /** Returns the CRC-32C that the body had when it was written. Does not read the body. */
@@ -501,7 +486,7 @@ public final class Slab implements AutoCloseable {
      * Syncs everything to disk, marks the file as closed properly and unmaps it.
      *
      * <p>The slab must no longer be in use. Java code that still uses it gets an {@link
-     * IllegalStateException}; native code with an {@link #address} would crash.
+     * IllegalStateException}; native code that still reads a {@link #buffer} would crash.
      *
      * @throws IllegalStateException while a channel reads or writes a buffer of the mapping. The
      *     slab is then still open, and close can be called again

@@ -53,13 +53,4 @@ public record SlabStats(
         long assigned = dataBytes - unassignedBytes;
         return assigned <= 0 ? 0.0 : (double) (assigned - usedBytes) / assigned;
     }
-
-    /**
-     * Returns the part of the assigned pages that holds no key, meta or body bytes, from 0 to 1. It
-     * includes fragmentation, unused ends of slots, headers and descriptors.
-     */
-    public double overhead() {
-        long assigned = dataBytes - unassignedBytes;
-        return assigned <= 0 ? 0.0 : (double) (assigned - payloadBytes) / assigned;
-    }
 }

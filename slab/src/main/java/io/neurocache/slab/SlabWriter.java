@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Writes one object. Others can read it before it is committed.
  *
  * <p>End with exactly one {@link #commit} or {@link #abort}. Confined to one thread at a time,
- * except {@link #handle}, {@link #written}, {@link #extentCount}, {@link #extentOffset} and {@link
- * #extentLength}, which are safe from any thread. A concurrent reader must first retain {@link
- * #handle} while the writer is known to be active, and then read the extents.
+ * except {@link #handle}, {@link #written} and {@link #buffer}, which are safe from any thread. A
+ * concurrent reader must first retain {@link #handle} while the writer is known to be active, and
+ * then read the buffers.
  *
  * <p>A commit may move bytes to better slots. If only the writer references the object, the old
  * slots are freed immediately, otherwise together with the object. A reader that got an extent
@@ -134,24 +134,6 @@ public final class SlabWriter {
     /** Marks the object as one that cannot be fetched again, see {@link Slab#isSpared}. */
     public void keep() {
         isKept = true;
-    }
-
-    /** Returns the number of extents so far. */
-    public int extentCount() {
-        return body.runs().count();
-    }
-
-    /** Returns the file offset of an extent, for {@link Slab#buffer}. */
-    public long extentOffset(int i) {
-        return body.runs().offset(i);
-    }
-
-    /**
-     * Returns the length of an extent. The last one may not be completely written yet, so read only
-     * up to {@link #written}.
-     */
-    public int extentLength(int i) {
-        return body.runs().length(i);
     }
 
     /**

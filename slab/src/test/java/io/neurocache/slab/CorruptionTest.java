@@ -140,7 +140,7 @@ class CorruptionTest {
             slab.forEach(handle -> {
                 long descriptor = store.descriptors.offset(handle);
                 long head = store.descriptors.head(descriptor);
-                long body = slab.metaOffset(handle) + slab.metaLength(handle);
+                long body = slab.metaOffset(handle) + slab.meta(handle).byteSize();
                 addRange(offsets, head + 8, body, 1);
                 for (int i = 0; i < slab.extentCount(handle); i++) {
                     long from = slab.extentOffset(handle, i);

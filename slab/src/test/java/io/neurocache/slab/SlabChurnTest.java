@@ -64,12 +64,11 @@ class SlabChurnTest {
             SlabStats stats = slab.stats();
             System.out.printf(
                     "churn: %d objects through %d MiB; payload/data mean %.3f; now fragmentation"
-                            + " %.3f overhead %.3f, evicted %d, drained %d%n",
+                            + " %.3f, evicted %d, drained %d%n",
                     stored,
                     SLAB_BYTES >> 20,
                     filled / samples,
                     stats.fragmentation(),
-                    stats.overhead(),
                     evictions,
                     drained - evictions);
             assertTrue(filled / samples > 0.75, "filled " + filled / samples);

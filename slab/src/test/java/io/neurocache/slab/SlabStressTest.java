@@ -145,17 +145,17 @@ class SlabStressTest {
             writer.abort();
         }
         if (watched) {
-            checkWritten(slab, writer);
+            checkWritten(writer);
             slab.release(writer.handle());
         }
     }
 
-    private static void checkWritten(Slab slab, SlabWriter writer) {
+    private static void checkWritten(SlabWriter writer) {
         long left = writer.written();
-        long first = left == 0 ? 0 : slab.buffer(writer.extentOffset(0), 8).getLong();
-        for (int i = 0; left > 0; i++) {
-            int length = (int) Math.min(left, writer.extentLength(i));
-            ByteBuffer run = slab.buffer(writer.extentOffset(i), length);
+        long first = left == 0 ? 0 : writer.buffer(0, 8).getLong();
+        while (left > 0) {
+            ByteBuffer run = writer.buffer(writer.written() - left, (int) left);
+            int length = run.remaining();
             while (run.hasRemaining()) {
                 Check.invariant(run.getLong() == first, "bytes of another while writing");
             }

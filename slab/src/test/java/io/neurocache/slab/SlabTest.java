@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.InvariantViolation;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,10 +139,10 @@ class SlabTest {
         assertArrayEquals(
                 java.util.Arrays.copyOf(body, 100_000), readWritten(writer), "before commit");
         assertEquals(WriteResult.OK, writer.write(ByteBuffer.wrap(body, 100_000, 200_000)));
-        long lastOffset = writer.extentOffset(writer.extentCount() - 1);
+        long lastAddress = addressOfLastByte(writer);
         long handle = writer.commit(bytes("m"));
         assertArrayEquals(body, readWritten(writer), "after commit");
-        assertNotEquals(lastOffset, writer.extentOffset(writer.extentCount() - 1), "was shrunk");
+        assertNotEquals(lastAddress, addressOfLastByte(writer), "was shrunk");
         long usedByBoth = slab.stats().usedBytes();
         slab.release(handle);
         assertEquals(
@@ -153,12 +154,17 @@ class SlabTest {
         assertEquals(0, slab.stats().usedBytes());
     }
 
-    private byte[] readWritten(SlabWriter writer) {
+    private static long addressOfLastByte(SlabWriter writer) {
+        return MemorySegment.ofBuffer(writer.buffer(writer.written() - 1, 1)).address();
+    }
+
+    private static byte[] readWritten(SlabWriter writer) {
         byte[] bytes = new byte[(int) writer.written()];
         int at = 0;
-        for (int i = 0; i < writer.extentCount() && at < bytes.length; i++) {
-            int length = Math.min(writer.extentLength(i), bytes.length - at);
-            slab.buffer(writer.extentOffset(i), length).get(bytes, at, length);
+        while (at < bytes.length) {
+            ByteBuffer run = writer.buffer(at, bytes.length - at);
+            int length = run.remaining();
+            run.get(bytes, at, length);
             at += length;
         }
         return bytes;

@@ -83,7 +83,7 @@ final class TestSlab {
     }
 
     static byte[] meta(Slab slab, long handle) {
-        byte[] meta = new byte[slab.metaLength(handle)];
+        byte[] meta = new byte[(int) slab.meta(handle).byteSize()];
         slab.buffer(slab.metaOffset(handle), meta.length).get(meta);
         return meta;
     }

@@ -70,13 +70,6 @@ public record Limits(
                 intValue(values, Limit.IO_THREADS));
     }
 
-    /** Returns a copy with one limit changed; the value is in its unit. */
-    public Limits with(Limit limit, long value) {
-        Map<Limit, Long> values = values();
-        values.put(limit, value);
-        return of(values);
-    }
-
     /** Returns the value of each limit in its unit, in a new map. */
     public Map<Limit, Long> values() {
         Map<Limit, Long> values = new EnumMap<>(Limit.class);

@@ -36,11 +36,6 @@ public record OriginAddress(boolean tls, String host, int port, String path) {
         }
     }
 
-    /** Creates an address without a path. */
-    public OriginAddress(boolean tls, String host, int port) {
-        this(tls, host, port, "");
-    }
-
     /**
      * Parses {@code http://host[:port][/path]} or {@code https://host[:port][/path]}, with or
      * without a trailing slash.

@@ -61,12 +61,6 @@ public final class Rule {
                         || keys().stream().anyMatch(key -> needs(key) == Match.CERTAIN);
     }
 
-    /** Creates a rule that only names the origins for a pattern. */
-    public static Rule of(Glob pattern, List<OriginAddress> origins) {
-        return new Rule(pattern, Conditions.NONE, Source.NONE)
-                .with(RouteKey.ORIGIN, List.copyOf(origins));
-    }
-
     /** Returns a copy that sets a key. The value must be in the range of the key. */
     public <T> Rule with(RouteKey<T> key, T value) {
         Map<RouteKey<?>, Object> more = new LinkedHashMap<>(values);

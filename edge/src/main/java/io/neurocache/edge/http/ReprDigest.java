@@ -52,11 +52,6 @@ public record ReprDigest(String base64) {
         return Base64.getDecoder().decode(base64);
     }
 
-    /** Returns the value of the field: {@code sha-256=:...:}. */
-    public String fieldValue() {
-        return ALGORITHM + "=:" + base64 + ':';
-    }
-
     /** Decodes the 32 bytes; returns null if the text is not valid. */
     private static byte @Nullable [] decoded(String text) {
         try {

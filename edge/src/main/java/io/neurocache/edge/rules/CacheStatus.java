@@ -18,12 +18,7 @@ public sealed interface CacheStatus {
      * @param ttlSeconds remaining freshness; negative if stale
      * @param detail more information, or empty
      */
-    record Hit(long ttlSeconds, String detail) implements CacheStatus {
-        /** Creates a hit without detail. */
-        public Hit(long ttlSeconds) {
-            this(ttlSeconds, "");
-        }
-    }
+    record Hit(long ttlSeconds, String detail) implements CacheStatus {}
 
     /**
      * Forwarded to an upstream.
@@ -41,14 +36,7 @@ public sealed interface CacheStatus {
             Storing storing,
             Collapsing collapsing,
             String detail)
-            implements CacheStatus {
-
-        /** Creates one with a reason only: no status, not stored, not collapsed. */
-        public static Forwarded of(Reason reason) {
-            return new Forwarded(
-                    reason, NO_STATUS, NO_TTL, Storing.NOT_STORED, Collapsing.ALONE, "");
-        }
-    }
+            implements CacheStatus {}
 
     /** There is no status from the upstream. */
     int NO_STATUS = 0;

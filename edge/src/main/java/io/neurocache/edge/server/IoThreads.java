@@ -36,12 +36,10 @@ public final class IoThreads implements AutoCloseable {
     private static final int MAX_EVENTS_PER_ITERATION = 32;
 
     private final boolean epoll;
-    private final int count;
     private final EventLoopGroup group;
 
     private IoThreads(boolean epoll, int count) {
         this.epoll = epoll;
-        this.count = count;
         IoHandlerFactory factory =
                 epoll
                         ? EpollIoHandler.newFactory(
@@ -81,11 +79,6 @@ public final class IoThreads implements AutoCloseable {
     /** Returns the event loops. */
     public EventLoopGroup group() {
         return group;
-    }
-
-    /** Returns the number of event loops. */
-    public int count() {
-        return count;
     }
 
     /** Returns whether the event loops use epoll. */

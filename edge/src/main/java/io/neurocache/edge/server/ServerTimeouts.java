@@ -49,16 +49,6 @@ public record ServerTimeouts(
         return new ServerTimeouts(header, timeout, stalledWrite, uploadGrace, silence);
     }
 
-    /** Returns a copy with another timeout for clients that stop reading. */
-    public ServerTimeouts withStalledWrite(Duration timeout) {
-        return new ServerTimeouts(header, idle, timeout, uploadGrace, silence);
-    }
-
-    /** Returns a copy with another period for the upload rate. */
-    public ServerTimeouts withUploadGrace(Duration period) {
-        return new ServerTimeouts(header, idle, stalledWrite, period, silence);
-    }
-
     /**
      * Returns how often to check deadlines: a fraction of the shortest one, between 20 ms and 1 s.
      */

@@ -51,10 +51,6 @@ public final class StoredObjects implements AutoCloseable {
         return store;
     }
 
-    public EdgeCounters counters() {
-        return counters;
-    }
-
     public Scrubber scrubber() {
         return scrubber;
     }

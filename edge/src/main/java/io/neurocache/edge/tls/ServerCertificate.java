@@ -63,14 +63,6 @@ public record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
         return PeerKey.of(key);
     }
 
-    /**
-     * Returns the SHA-256 of the public key (SubjectPublicKeyInfo) in Base64, as in Chromium's
-     * {@code --ignore-certificate-errors-spki-list}.
-     */
-    public String publicKeySha256() {
-        return fingerprint().sha256();
-    }
-
     /** Hides the key. */
     @Override
     public String toString() {

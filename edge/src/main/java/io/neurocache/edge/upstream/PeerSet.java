@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The edges of the cluster. Selects the one that fetches an object from its origin for all of them
@@ -116,16 +115,6 @@ public final class PeerSet {
     /** Returns the other edges. */
     public List<Peer> others() {
         return others;
-    }
-
-    /** Returns the peer with this id; null if it is this edge or unknown. */
-    public @Nullable Peer peer(int member) {
-        for (Peer each : others) {
-            if (each.member() == member) {
-                return each;
-            }
-        }
-        return null;
     }
 
     /**

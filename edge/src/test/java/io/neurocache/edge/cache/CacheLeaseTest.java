@@ -14,6 +14,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
@@ -38,7 +39,7 @@ class CacheLeaseTest {
 
     private VirtualEdge rig(TaggedOrigin origin, Route.WhenPartitioned whenPartitioned)
             throws Exception {
-        Rule plain = Rule.of(Glob.of("**"), List.of(origin.origin().address()));
+        Rule plain = Rules.of(Glob.of("**"), List.of(origin.origin().address()));
         Rule route = plain.with(RouteKey.WHEN_PARTITIONED, whenPartitioned);
         return VirtualEdge.start(
                 folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));
@@ -46,7 +47,7 @@ class CacheLeaseTest {
 
     /** Returns an edge that serves nothing without a lease. */
     private VirtualEdge rig(TaggedOrigin origin) throws Exception {
-        Rule plain = Rule.of(Glob.of("**"), List.of(origin.origin().address()));
+        Rule plain = Rules.of(Glob.of("**"), List.of(origin.origin().address()));
         Rule route = plain.with(RouteKey.STALE_WHEN_PARTITIONED, Duration.ZERO);
         return VirtualEdge.start(
                 folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));

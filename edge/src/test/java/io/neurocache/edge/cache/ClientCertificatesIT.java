@@ -18,6 +18,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.DevelopmentAuthority;
 import io.neurocache.edge.tls.ServerCertificate;
@@ -66,7 +67,7 @@ class ClientCertificatesIT {
     void start() throws Exception {
         client = TestClients.selfSigned("partner");
         origin = FakeOrigin.start(FakeOrigin.ok("page"));
-        Rule route = Rule.of(Glob.of("**"), List.of(origin.address()));
+        Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
         Map<String, Site> sites =
                 Map.of(
                         OPEN, new Site(List.of(OPEN), false, List.of(route)),

@@ -12,6 +12,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -64,7 +65,8 @@ class CompressionTest {
     }
 
     private VirtualEdge start(FakeOrigin origin) throws IOException {
-        Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+        Rule site =
+                Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         return VirtualEdge.start(folder, new Routes(List.of(site)));
     }
 

@@ -16,6 +16,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.upstream.PeerSet;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -73,7 +74,8 @@ class DamagedBodiesIT {
     }
 
     private EdgeRig startEdge(String name) throws IOException {
-        Rule rule = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+        Rule rule =
+                Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         return EdgeRig.start(
                 Files.createDirectories(folder.resolve(name)),
                 new Routes(List.of(rule)),

@@ -11,6 +11,7 @@ import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -82,7 +83,8 @@ class DictionaryBrowserSlowIT {
                 FakeOrigin.start(
                         FakeOrigin.each(
                                 (request, with) -> with.send(responseTo(request.target()))));
-        Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+        Rule site =
+                Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig = EdgeRig.start(folder, new Routes(List.of(site)));
     }
 
@@ -122,7 +124,7 @@ class DictionaryBrowserSlowIT {
                                 "--disable-gpu",
                                 // After a certificate error, Chromium uses no dictionaries.
                                 "--ignore-certificate-errors-spki-list="
-                                        + rig.edge().certificates().own().publicKeySha256(),
+                                        + rig.edge().certificates().own().fingerprint().sha256(),
                                 "--remote-debugging-port=0",
                                 "--user-data-dir=" + folder.resolve("profile"),
                                 "https://localhost:" + rig.port() + page)

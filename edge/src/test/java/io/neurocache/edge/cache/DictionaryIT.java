@@ -12,6 +12,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -74,7 +75,8 @@ class DictionaryIT {
                 FakeOrigin.start(
                         FakeOrigin.each(
                                 (request, with) -> with.send(responseTo(request.target()))));
-        Rule site = Rule.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+        Rule site =
+                Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig = EdgeRig.start(folder, new Routes(List.of(site)));
         client = HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build();
     }

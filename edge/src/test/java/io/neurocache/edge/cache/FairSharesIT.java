@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -53,7 +54,7 @@ class FairSharesIT {
 
     @BeforeEach
     void start() throws IOException {
-        Limits limits = Limits.DEFAULTS.with(Limit.IO_THREADS, 1).with(Limit.MAX_FILLS, MAX_FILLS);
+        Limits limits = Limits.of(Map.of(Limit.IO_THREADS, 1L, Limit.MAX_FILLS, (long) MAX_FILLS));
         rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()), limits, EdgeRig.SLAB_BYTES);
     }
 

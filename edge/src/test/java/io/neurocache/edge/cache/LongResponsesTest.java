@@ -10,6 +10,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -31,7 +32,7 @@ class LongResponsesTest {
     @TempDir Path folder;
 
     private VirtualEdge rig(FakeOrigin origin, Duration headTimeout) throws IOException {
-        Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
+        Rule plain = Rules.of(Glob.of("**"), List.of(origin.address()));
         Rule route =
                 plain.with(RouteKey.RESPONSE_TIMEOUT, TIMEOUT)
                         .with(RouteKey.HEAD_TIMEOUT, headTimeout);

@@ -6,15 +6,16 @@ import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -103,11 +104,11 @@ class OutageTest {
                                 folder,
                                 new Routes(
                                         List.of(
-                                                Rule.of(
+                                                Rules.of(
                                                         Glob.of("slow/**"),
                                                         List.of(slow.address())),
-                                                Rule.of(Glob.of("**"), List.of(quick.address())))),
-                                Limits.DEFAULTS.with(Limit.MAX_FILLS, 20),
+                                                Rules.of(Glob.of("**"), List.of(quick.address())))),
+                                Limits.of(Map.of(Limit.MAX_FILLS, 20L)),
                                 EdgeRig.SLAB_BYTES)) {
             List<Call> answers = new ArrayList<>();
             for (int i = 0; i < 30; i++) {

@@ -11,6 +11,7 @@ import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +44,7 @@ class PassedTest {
     @ParameterizedTest
     @ValueSource(strings = {"/no-store", "/larger-than-max-body"})
     void uncacheableKeysForwardRangesAndConditions(String path) throws Exception {
-        Limits limits = Limits.DEFAULTS.with(Limit.MAX_BODY, 100_000);
+        Limits limits = Limits.of(Map.of(Limit.MAX_BODY, 100_000L));
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(PassedTest::answer));
                 VirtualEdge rig =
                         VirtualEdge.start(

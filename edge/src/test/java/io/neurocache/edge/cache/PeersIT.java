@@ -20,6 +20,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.upstream.PeerSet;
 import java.io.IOException;
@@ -87,7 +88,7 @@ class PeersIT {
     }
 
     private static Rule route(FakeOrigin to) {
-        return Rule.of(Glob.of("site/**"), List.of(to.address()));
+        return Rules.of(Glob.of("site/**"), List.of(to.address()));
     }
 
     private EdgeRig edge(int member) {

@@ -102,7 +102,7 @@ class ProtocolsIT {
         try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
             rig.edge()
                     .replaceRoutes(
-                            EdgeRig.routes(new OriginAddress(false, "127.0.0.1", rig.port())));
+                            EdgeRig.routes(new OriginAddress(false, "127.0.0.1", rig.port(), "")));
 
             assertEquals(508, rig.get("/a").statusCode());
         }

@@ -21,6 +21,7 @@ import io.neurocache.edge.config.Site;
 import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -168,7 +169,7 @@ class RouteOptionsTest {
     }
 
     private static Rule route(FakeOrigin origin) {
-        return Rule.of(Glob.of("**"), List.of(origin.address()));
+        return Rules.of(Glob.of("**"), List.of(origin.address()));
     }
 
     private static int status(String response) {
@@ -280,7 +281,7 @@ class RouteOptionsTest {
         try (FakeOrigin origin = origin()) {
             Glob path = Glob.of("api/**");
             Rule route =
-                    Rule.of(path, List.of(origin.address()))
+                    Rules.of(path, List.of(origin.address()))
                             .with(RouteKey.REWRITE, UrlChange.of(path, "/v2/**"));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(route)))) {
                 assertEquals("a/v2/x/y?z=1", body(rig.ask("GET", "a", "/api/x/y?z=1")));
@@ -357,9 +358,9 @@ class RouteOptionsTest {
     void rulesCoverAllSpellingsOfAPath(String target, int expected) throws Exception {
         List<AddressRange> others = List.of(AddressRange.parse("10.0.0.0/8"));
         try (FakeOrigin origin = origin()) {
-            Rule images = Rule.of(Glob.of("img/**"), List.of(origin.address()));
+            Rule images = Rules.of(Glob.of("img/**"), List.of(origin.address()));
             Rule restricted =
-                    Rule.of(Glob.of("private/**"), List.of(origin.address()))
+                    Rules.of(Glob.of("private/**"), List.of(origin.address()))
                             .with(RouteKey.ALLOW, others);
             try (VirtualEdge rig =
                     VirtualEdge.start(
@@ -467,7 +468,7 @@ class RouteOptionsTest {
                         "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
                                 + "X-Magento-Tags: cat_p_1,cat_p_2\r\nContent-Length: 0\r\n\r\n");
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
-            Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
+            Rule plain = Rules.of(Glob.of("**"), List.of(origin.address()));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(plain)))) {
                 rig.ask("GET", "a", "/p");
                 String token = "Authorization: Bearer a-token-for-the-tests-0123";

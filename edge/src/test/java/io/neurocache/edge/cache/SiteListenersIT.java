@@ -17,6 +17,7 @@ import io.neurocache.edge.config.Site;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.tls.DevelopmentAuthority;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
@@ -72,7 +73,7 @@ class SiteListenersIT {
     }
 
     private Routes routes(boolean servesHttp, List<AddressRange> trustedProxies) {
-        Rule route = Rule.of(Glob.of("**"), List.of(origin.address()));
+        Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
         Site site = new Site(List.of(HOST), servesHttp, List.of(route));
         return new Routes(new HostMap<>(Map.of(HOST, site)), List.of(), trustedProxies);
     }

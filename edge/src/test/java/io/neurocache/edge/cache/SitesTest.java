@@ -16,6 +16,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +51,7 @@ class SitesTest {
 
     private static Rule route(
             String host, FakeOrigin origin, boolean preserveHost, List<AddressRange> purgeFrom) {
-        Rule plain = Rule.of(Glob.of("**"), List.of(origin.address()));
+        Rule plain = Rules.of(Glob.of("**"), List.of(origin.address()));
         return plain.when(Conditions.ofHost(host))
                 .with(RouteKey.PRESERVE_HOST, preserveHost)
                 .with(RouteKey.PURGE_FROM, purgeFrom);

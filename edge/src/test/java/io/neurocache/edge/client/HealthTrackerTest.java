@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HealthTrackerTest {
-    private static final OriginAddress A = new OriginAddress(false, "a.example", 80);
-    private static final OriginAddress B = new OriginAddress(false, "b.example", 80);
-    private static final OriginAddress C = new OriginAddress(false, "c.example", 80);
+    private static final OriginAddress A = new OriginAddress(false, "a.example", 80, "");
+    private static final OriginAddress B = new OriginAddress(false, "b.example", 80, "");
+    private static final OriginAddress C = new OriginAddress(false, "c.example", 80, "");
     private static final List<OriginAddress> ALL = List.of(A, B, C);
 
     /** Starts just before the overflow of the clock, which must not matter. */

@@ -64,7 +64,7 @@ class Http2OriginIT {
 
     private OriginGroup group(boolean tls, Http2 http2) {
         return new OriginGroup(
-                List.of(new OriginAddress(tls, "localhost", origin.server.address().getPort())),
+                List.of(new OriginAddress(tls, "localhost", origin.server.address().getPort(), "")),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(5),
                 "",

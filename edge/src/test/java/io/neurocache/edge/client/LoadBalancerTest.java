@@ -18,9 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LoadBalancerTest {
-    private static final OriginAddress A = new OriginAddress(false, "a.example", 80);
-    private static final OriginAddress B = new OriginAddress(false, "b.example", 80);
-    private static final OriginAddress C = new OriginAddress(false, "c.example", 80);
+    private static final OriginAddress A = new OriginAddress(false, "a.example", 80, "");
+    private static final OriginAddress B = new OriginAddress(false, "b.example", 80, "");
+    private static final OriginAddress C = new OriginAddress(false, "c.example", 80, "");
     private static final int REQUESTS = 10_000;
 
     private final LoadBalancer balancer = new LoadBalancer();

@@ -277,7 +277,7 @@ class OriginFailoverIT {
 
     @Test
     void unresolvedNamesAreUnreachable() {
-        OriginAddress unknown = new OriginAddress(false, "nobody.invalid", 80);
+        OriginAddress unknown = new OriginAddress(false, "nobody.invalid", 80, "");
         rig.pool().names().store("nobody.invalid", new HostResolver.Unknown("no such name"));
         RecordedCall call = rig.send(OriginRig.group(unknown), GET).await();
         assertEquals(Kind.UNREACHABLE, call.kind());
@@ -303,7 +303,7 @@ class OriginFailoverIT {
     /** Returns an address that refuses connections. */
     private static OriginAddress refusing() {
         try (ServerSocket gone = new ServerSocket(0)) {
-            return new OriginAddress(false, "127.0.0.1", gone.getLocalPort());
+            return new OriginAddress(false, "127.0.0.1", gone.getLocalPort(), "");
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }

@@ -127,7 +127,7 @@ class OriginTlsIT {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin =
                         FakeOrigin.start(with -> with.send("HTTP/1.1 400 Bad Request\r\n\r\n"))) {
-            var address = new OriginAddress(true, "localhost", origin.address().port());
+            var address = new OriginAddress(true, "localhost", origin.address().port(), "");
             assertEquals(Kind.UNREACHABLE, rig.get(address, "/").kind());
         }
     }
@@ -136,7 +136,7 @@ class OriginTlsIT {
     void timesOutDuringAStalledHandshake() {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = FakeOrigin.start(Conversation::awaitEnd)) {
-            var address = new OriginAddress(true, "localhost", origin.address().port());
+            var address = new OriginAddress(true, "localhost", origin.address().port(), "");
             RecordedCall call =
                     rig.send(OriginRig.withShortTimeouts(address), OriginRig.get("/")).await();
             assertEquals(Kind.UNREACHABLE, call.kind());
@@ -161,7 +161,7 @@ class OriginTlsIT {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = FakeOrigin.startTls(olderServer, FakeOrigin.once(UNTIL_CLOSE));
                 Forwarder forwarder = new Forwarder(origin.address().port())) {
-            var address = new OriginAddress(true, "localhost", forwarder.port());
+            var address = new OriginAddress(true, "localhost", forwarder.port(), "");
             RecordedCall call = rig.get(address, "/");
             assertEquals(Kind.TRUNCATED, call.kind());
         }

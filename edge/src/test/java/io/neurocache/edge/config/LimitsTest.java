@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,12 +26,12 @@ final class LimitsTest {
     @EnumSource
     void acceptsExactlyTheValuesInTheRange(Limit limit) {
         for (long end : new long[] {limit.min(), limit.max()}) {
-            assertEquals(end, Limits.DEFAULTS.with(limit, end).values().get(limit));
+            assertEquals(end, Limits.of(Map.of(limit, end)).values().get(limit));
         }
         assertThrows(
-                IllegalArgumentException.class, () -> Limits.DEFAULTS.with(limit, limit.min() - 1));
+                IllegalArgumentException.class, () -> Limits.of(Map.of(limit, limit.min() - 1)));
         assertThrows(
-                IllegalArgumentException.class, () -> Limits.DEFAULTS.with(limit, limit.max() + 1));
+                IllegalArgumentException.class, () -> Limits.of(Map.of(limit, limit.max() + 1)));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.testing.Rules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NameParserTest {
     private static final Rule ALL =
-            Rule.of(Glob.of("**"), List.of(OriginAddress.parse("http://localhost:1")));
+            Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://localhost:1")));
 
     /** Each site is given by its hosts, separated by spaces. "any" stands for a general rule. */
     private static NameParser parser(String sites, Integer... ports) {

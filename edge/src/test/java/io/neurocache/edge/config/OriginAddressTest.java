@@ -21,7 +21,7 @@ final class OriginAddressTest {
         "http://my_backend:80, false, my_backend, 80",
     })
     void parsesSchemeHostAndPort(String url, boolean tls, String host, int port) {
-        assertEquals(new OriginAddress(tls, host, port), OriginAddress.parse(url));
+        assertEquals(new OriginAddress(tls, host, port, ""), OriginAddress.parse(url));
     }
 
     @ParameterizedTest
@@ -69,10 +69,10 @@ final class OriginAddressTest {
 
     @Test
     void theAuthorityOmitsTheDefaultPort() {
-        assertEquals("a.example", new OriginAddress(true, "a.example", 443).authority());
-        assertEquals("a.example:443", new OriginAddress(false, "a.example", 443).authority());
-        assertEquals("[::1]:9000", new OriginAddress(false, "::1", 9000).authority());
-        assertEquals("https://[::1]", new OriginAddress(true, "::1", 443).toString());
-        assertEquals("[::1]:443", new OriginAddress(true, "::1", 443).hostAndPort());
+        assertEquals("a.example", new OriginAddress(true, "a.example", 443, "").authority());
+        assertEquals("a.example:443", new OriginAddress(false, "a.example", 443, "").authority());
+        assertEquals("[::1]:9000", new OriginAddress(false, "::1", 9000, "").authority());
+        assertEquals("https://[::1]", new OriginAddress(true, "::1", 443, "").toString());
+        assertEquals("[::1]:443", new OriginAddress(true, "::1", 443, "").hostAndPort());
     }
 }

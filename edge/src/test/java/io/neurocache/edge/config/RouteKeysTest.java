@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
+import io.neurocache.edge.testing.Rules;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +19,7 @@ final class RouteKeysTest {
             List.of(OriginAddress.parse("http://127.0.0.1:9000"));
 
     private static Rule rule(Conditions conditions, KeyNormalizer normalizer) {
-        return Rule.of(Glob.of("**"), ORIGIN)
+        return Rules.of(Glob.of("**"), ORIGIN)
                 .when(conditions)
                 .with(RouteKey.IGNORE_QUERY, normalizer.parameters())
                 .with(RouteKey.SORT_QUERY, normalizer.sortsQuery())
@@ -92,7 +93,7 @@ final class RouteKeysTest {
                         List.of("a.example", "www.a.example"),
                         false,
                         List.of(
-                                Rule.of(Glob.of("img/**"), ORIGIN),
+                                Rules.of(Glob.of("img/**"), ORIGIN),
                                 rule(beta, shared),
                                 rule(Conditions.NONE, shared),
                                 rule(Conditions.NONE, shared)));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.testing.Rules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,8 @@ final class RoutesTest {
 
     @Test
     void theFirstRuleThatMatchesComesFirst() {
-        Rule scripts = Rule.of(Glob.of("*.js"), ORIGIN);
-        Rule rest = Rule.of(Glob.of("**"), ORIGIN);
+        Rule scripts = Rules.of(Glob.of("*.js"), ORIGIN);
+        Rule rest = Rules.of(Glob.of("**"), ORIGIN);
         Routes routes = new Routes(List.of(scripts, rest));
 
         assertSame(scripts, first(routes, "any", "a/b.js"));
@@ -36,9 +37,9 @@ final class RoutesTest {
 
     @Test
     void aSingleHttpsOriginNeedsTls() {
-        Rule plain = Rule.of(Glob.of("*.js"), ORIGIN);
+        Rule plain = Rules.of(Glob.of("*.js"), ORIGIN);
         OriginAddress secure = OriginAddress.parse("https://a.example");
-        Rule mixed = Rule.of(Glob.of("**"), List.of(ORIGIN.getFirst(), secure));
+        Rule mixed = Rules.of(Glob.of("**"), List.of(ORIGIN.getFirst(), secure));
 
         assertFalse(Routes.NONE.usesTls());
         assertFalse(new Routes(List.of(plain)).usesTls());
@@ -47,7 +48,7 @@ final class RoutesTest {
 
     @Test
     void returnsNullWithoutAMatchingRoute() {
-        assertNull(first(new Routes(List.of(Rule.of(Glob.of("*.js"), ORIGIN))), "", "a.css"));
+        assertNull(first(new Routes(List.of(Rules.of(Glob.of("*.js"), ORIGIN))), "", "a.css"));
         assertNull(first(Routes.NONE, "a", "b"));
     }
 
@@ -73,7 +74,7 @@ final class RoutesTest {
     }
 
     private static Rule of(String path) {
-        return Rule.of(Glob.of(path), ORIGIN);
+        return Rules.of(Glob.of(path), ORIGIN);
     }
 
     private static Routes sites(Site... sites) {

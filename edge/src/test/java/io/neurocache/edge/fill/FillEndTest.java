@@ -11,6 +11,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,7 +131,7 @@ class FillEndTest {
     }
 
     private static Routes withTimeout(FakeOrigin origin, Duration timeout) {
-        Rule usual = Rule.of(Glob.of("**"), List.of(origin.address()));
+        Rule usual = Rules.of(Glob.of("**"), List.of(origin.address()));
         return new Routes(
                 List.of(
                         usual.with(RouteKey.CONNECT_TIMEOUT, timeout)

@@ -23,13 +23,13 @@ class Rfc9211Test {
     @Test
     @DisplayName("§2.1: hit")
     void hit() {
-        assertEquals("NeuroCache; hit; ttl=30", new Hit(30).after(null));
+        assertEquals("NeuroCache; hit; ttl=30", new Hit(30, "").after(null));
     }
 
     @Test
     @DisplayName("§2.4: ttl may be negative, to indicate staleness")
     void staleHit() {
-        assertEquals("NeuroCache; hit; ttl=-412", new Hit(-412).after(null));
+        assertEquals("NeuroCache; hit; ttl=-412", new Hit(-412, "").after(null));
     }
 
     @ParameterizedTest
@@ -38,7 +38,14 @@ class Rfc9211Test {
     void forwardReasons(Reason reason) {
         assertEquals(
                 "NeuroCache; fwd=" + reason.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                Forwarded.of(reason).after(null));
+                new Forwarded(
+                                reason,
+                                Forwarded.NO_STATUS,
+                                Forwarded.NO_TTL,
+                                Storing.NOT_STORED,
+                                Collapsing.ALONE,
+                                "")
+                        .after(null));
     }
 
     @Test
@@ -81,13 +88,13 @@ class Rfc9211Test {
     @Test
     @DisplayName("§2: the caches nearer to the origin come first")
     void appendedToTheList() {
-        assertEquals("Shield; hit, NeuroCache; hit; ttl=1", new Hit(1).after("Shield; hit"));
-        assertEquals("NeuroCache; hit; ttl=1", new Hit(1).after(" "));
+        assertEquals("Shield; hit, NeuroCache; hit; ttl=1", new Hit(1, "").after("Shield; hit"));
+        assertEquals("NeuroCache; hit; ttl=1", new Hit(1, "").after(" "));
     }
 
     @Test
     void theMemberIsAStructuredField() {
-        String member = new Hit(30).after(null).replace("NeuroCache; ", "a;");
+        String member = new Hit(30, "").after(null).replace("NeuroCache; ", "a;");
         assertNotNull(StructuredDictionary.parse(member));
         assertTrue(Tokens.isToken("NeuroCache"));
     }

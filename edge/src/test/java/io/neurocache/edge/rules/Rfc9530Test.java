@@ -23,7 +23,7 @@ class Rfc9530Test {
     void theFieldOfTheExample() throws NoSuchAlgorithmException {
         byte[] body = "{\"hello\": \"world\"}\n".getBytes(StandardCharsets.US_ASCII);
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(body);
-        assertEquals("sha-256=:" + HASH + ":", ReprDigest.ofSha256(hash).fieldValue());
+        assertEquals(HASH, ReprDigest.ofSha256(hash).base64());
     }
 
     @Test

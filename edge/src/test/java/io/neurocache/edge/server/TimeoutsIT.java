@@ -79,7 +79,7 @@ final class TimeoutsIT {
 
     @Test
     void slowRequestBodiesGet408() throws IOException {
-        start(withLongTimeouts().withUploadGrace(SHORT));
+        start(new ServerTimeouts(LONG, LONG, LONG, SHORT, LONG));
         String response =
                 server.exchange("POST /sum HTTP/1.1\r\nHost: a\r\nContent-Length: 9999\r\n\r\nabc");
         assertTrue(response.contains("the request body is too slow"), response);
@@ -89,7 +89,7 @@ final class TimeoutsIT {
     /** Minutes may pass between the messages of a gRPC call. */
     @Test
     void grpcCallsMayBeSilent() throws IOException {
-        start(withLongTimeouts().withUploadGrace(SHORT));
+        start(new ServerTimeouts(LONG, LONG, LONG, SHORT, LONG));
         try (Http2Frames client = Http2Frames.connect(server.server.address())) {
             client.headers(1, false, post("application/grpc"));
             client.headers(3, false, post("text/plain"));
@@ -116,7 +116,7 @@ final class TimeoutsIT {
 
     @Test
     void pausedRequestBodiesDoNotTimeOut() throws IOException {
-        start(withLongTimeouts().withUploadGrace(SHORT));
+        start(new ServerTimeouts(LONG, LONG, LONG, SHORT, LONG));
         try (RawClient client = server.connect()) {
             client.send("POST /paused HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\n");
             TestServer.await("the request", () -> server.handler.heldCount() == 1);
@@ -159,7 +159,7 @@ final class TimeoutsIT {
 
     @Test
     void closesStalledReadersAndBuffersLittle() throws IOException {
-        start(withLongTimeouts().withStalledWrite(Duration.ofMillis(800)));
+        start(new ServerTimeouts(LONG, LONG, Duration.ofMillis(800), LONG, LONG));
         try (RawClient client = new RawClient(server.server.address(), 8192)) {
             client.send("GET /bytes/100000000 HTTP/1.1\r\nHost: a\r\n\r\n");
             TestServer.await("the close", () -> server.handler.broken.get() == 1);

@@ -18,7 +18,6 @@ import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.eviction.EvictionPolicy;
 import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.eviction.ObjectWords;
@@ -175,7 +174,7 @@ public final class EdgeRig implements AutoCloseable {
     }
 
     public static Routes routes(OriginAddress... origins) {
-        return new Routes(List.of(Rule.of(Glob.of("**"), List.of(origins))));
+        return new Routes(List.of(Rules.of(Glob.of("**"), List.of(origins))));
     }
 
     static ExchangeHandler noOperations() {

@@ -162,7 +162,7 @@ public final class FakeOrigin implements AutoCloseable {
 
     /** Returns its address with another name of the loopback address. */
     public OriginAddress address(String host) {
-        return new OriginAddress(tls, host, port);
+        return new OriginAddress(tls, host, port, "");
     }
 
     /** The connections accepted so far. */

@@ -131,7 +131,7 @@ final class DevelopmentAuthorityTest {
         ServerCertificate renewed = ensureAt(near);
 
         assertTrue(renewed.expiresAt().isAfter(first.expiresAt()));
-        assertEquals(first.publicKeySha256(), renewed.publicKeySha256());
+        assertEquals(first.fingerprint().sha256(), renewed.fingerprint().sha256());
         assertEquals(authority, authority());
     }
 
@@ -203,7 +203,8 @@ final class DevelopmentAuthorityTest {
                 MessageDigest.getInstance("SHA-256")
                         .digest(certificate.leaf().getPublicKey().getEncoded());
 
-        assertEquals(Base64.getEncoder().encodeToString(digest), certificate.publicKeySha256());
+        assertEquals(
+                Base64.getEncoder().encodeToString(digest), certificate.fingerprint().sha256());
         assertFalse(certificate.toString().contains("rivateKey"));
     }
 

@@ -22,7 +22,7 @@ class KeyFingerprintTest {
                 MessageDigest.getInstance("SHA-256").digest(pair.keys().getPublic().getEncoded());
         String text = Base64.getEncoder().encodeToString(hash);
         assertEquals(new KeyFingerprint(text), shown.fingerprint());
-        assertEquals(text, shown.publicKeySha256());
+        assertEquals(text, shown.fingerprint().sha256());
     }
 
     @ParameterizedTest

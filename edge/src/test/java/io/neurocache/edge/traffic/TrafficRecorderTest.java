@@ -15,6 +15,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.Latencies;
 import io.neurocache.edge.insight.MissReason;
 import io.neurocache.edge.testing.EndedResponse;
+import io.neurocache.edge.testing.Rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -26,7 +27,8 @@ class TrafficRecorderTest {
     private final TrafficRecorder recorder = new TrafficRecorder(ResponseListener.NONE);
 
     private static Rule route(String pattern) {
-        return Rule.of(Glob.of(pattern), List.of(OriginAddress.parse("http://origin.example.com")));
+        return Rules.of(
+                Glob.of(pattern), List.of(OriginAddress.parse("http://origin.example.com")));
     }
 
     private RouteTraffic sum() {

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class DigestVerifierTest {
     private static final String BODY = "the body";
     private static final ReprDigest DIGEST = digest(BODY);
-    private static final Fields RIGHT = Fields.of(ReprDigest.NAME, DIGEST.fieldValue());
+    private static final Fields RIGHT = Fields.of(ReprDigest.NAME, fieldValue(DIGEST));
     private static final Fields WRONG =
-            Fields.of(ReprDigest.NAME, digest("another body").fieldValue());
+            Fields.of(ReprDigest.NAME, fieldValue(digest("another body")));
 
     private final RecordingListener received = new RecordingListener();
 
@@ -85,5 +85,9 @@ class DigestVerifierTest {
     void doesNotCheckPartialResponses() {
         receive("GET", 206, WRONG, Fields.EMPTY);
         assertNotNull(received.trailers);
+    }
+
+    static String fieldValue(ReprDigest digest) {
+        return "sha-256=:" + digest.base64() + ":";
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.edge.upstream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.PeerAddress;
@@ -76,8 +75,6 @@ class PeerSetTest {
     void anEdgeIsNotItsOwnPeer() {
         PeerSet ring = new PeerSet(2, edges(1, 2));
         assertEquals(2, ring.self());
-        assertEquals(1, ring.others().size());
-        assertNull(ring.peer(2));
-        assertEquals(edges(1).getFirst(), ring.peer(1));
+        assertEquals(edges(1), ring.others());
     }
 }

@@ -180,7 +180,7 @@ class ResumingCallTest {
     void resumesWithTheSameDigest() {
         BodyDigest digest = new BodyDigest();
         digest.update(Unpooled.copiedBuffer(BODY, StandardCharsets.ISO_8859_1).nioBuffer());
-        Fields marks = Fields.of(ReprDigest.NAME, digest.finish().fieldValue());
+        Fields marks = Fields.of(ReprDigest.NAME, DigestVerifierTest.fieldValue(digest.finish()));
         source(Spec.failingUpstreams("a", 4), BODY, marks);
         source(Spec.honest("b"), BODY, marks);
         start();
@@ -190,8 +190,8 @@ class ResumingCallTest {
 
     @Test
     void doesNotResumeIfTagOrDigestDiffer() {
-        String digest = ReprDigest.ofSha256(new byte[32]).fieldValue();
-        String other = new BodyDigest().finish().fieldValue();
+        String digest = DigestVerifierTest.fieldValue(ReprDigest.ofSha256(new byte[32]));
+        String other = DigestVerifierTest.fieldValue(new BodyDigest().finish());
         source(
                 Spec.failingUpstreams("a", 4),
                 BODY,

@@ -14,6 +14,7 @@ import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.edge.upstream.PeerSet.Peer;
@@ -121,7 +122,7 @@ class UploadCopiesIT {
         assertTrue(LONG.equals(edge(2).get(PATH, "Range", "bytes=0-3").body()));
 
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("of the origin"))) {
-            Rule rule = Rule.of(Glob.of("**"), List.of(origin.address()));
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
             edge(2).edge().replaceRoutes(new Routes(List.of(rule)));
             assertTrue(LONG.equals(edge(2).get(PATH, "If-None-Match", "\"old\"").body()));
             assertEquals(List.of(), origin.requests());
@@ -178,7 +179,7 @@ class UploadCopiesIT {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("of the origin"))) {
             start(SMALL, SMALL, SMALL);
             Rule rule =
-                    Rule.of(Glob.of("**"), List.of(origin.address()))
+                    Rules.of(Glob.of("**"), List.of(origin.address()))
                             .with(RouteKey.ALLOW, List.of(AddressRange.parse("127.0.0.1")));
             for (EdgeRig rig : edges) {
                 rig.edge().replaceRoutes(new Routes(List.of(rule)));

@@ -36,19 +36,7 @@ public final class NodesFile {
         this.configErrors = configErrors;
     }
 
-    /**
-     * Reads and validates the file.
-     *
-     * @throws ConfigException with all errors in the file
-     */
-    public static Nodes read(Path file) throws ConfigException {
-        ConfigErrors configErrors = new ConfigErrors();
-        Nodes nodes = read(file, configErrors);
-        configErrors.throwIfAny();
-        return nodes;
-    }
-
-    /** Returns the valid parts of the file and adds the errors of the others. */
+    /** Reads the file. Returns its valid parts and adds the errors of the others. */
     static Nodes read(Path file, ConfigErrors configErrors) {
         int before = configErrors.count();
         NodesFile reader = new NodesFile(file.toString(), configErrors);

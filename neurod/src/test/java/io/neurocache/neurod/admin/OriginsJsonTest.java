@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.testing.Rules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +19,8 @@ class OriginsJsonTest {
         Routes routes =
                 new Routes(
                         List.of(
-                                Rule.of(Glob.of("img/**"), List.of(one, two)),
-                                Rule.of(Glob.of("**"), List.of(two))));
+                                Rules.of(Glob.of("img/**"), List.of(one, two)),
+                                Rules.of(Glob.of("**"), List.of(two))));
         String json = new String(OriginsJson.render(routes), UTF_8);
         assertTrue(
                 json.startsWith(

@@ -54,7 +54,7 @@ class DocumentedFilesTest {
         if (example.isOfOrigins()) {
             OriginsFile.read(file);
         } else {
-            NodesFile.read(file);
+            NodesFileTest.read(file);
         }
     }
 

@@ -22,7 +22,7 @@ final class NodesFileTest {
     @TempDir Path directory;
 
     private Nodes read(String text) throws Exception {
-        return NodesFile.read(Files.writeString(directory.resolve("nodes.yaml"), text));
+        return read(Files.writeString(directory.resolve("nodes.yaml"), text));
     }
 
     private List<String> errors(String text) throws Exception {
@@ -176,5 +176,12 @@ final class NodesFileTest {
         List<String> errors = errors(text);
 
         assertTrue(errors.getFirst().contains(reason), errors::toString);
+    }
+
+    static Nodes read(Path file) throws ConfigException {
+        ConfigErrors errors = new ConfigErrors();
+        Nodes nodes = NodesFile.read(file, errors);
+        errors.throwIfAny();
+        return nodes;
     }
 }

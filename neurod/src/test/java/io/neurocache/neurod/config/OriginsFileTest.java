@@ -58,8 +58,8 @@ final class OriginsFileTest {
         assertEquals(Glob.of("img/**"), images.pattern());
         assertEquals(
                 List.of(
-                        new OriginAddress(true, "a.example", 443),
-                        new OriginAddress(true, "b.example", 443)),
+                        new OriginAddress(true, "a.example", 443, ""),
+                        new OriginAddress(true, "b.example", 443, "")),
                 images.origins());
         assertEquals("/ping", images.get(RouteKey.HEALTH));
         assertEquals(600, images.storePolicy().ttlSeconds());

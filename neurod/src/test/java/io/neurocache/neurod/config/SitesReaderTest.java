@@ -91,8 +91,8 @@ final class SitesReaderTest {
         Route page = match(routes, "shop.example", "", "Cookie", "a=b");
         List<OriginAddress> origins =
                 List.of(
-                        new OriginAddress(false, "10.0.0.5", 8000),
-                        new OriginAddress(false, "10.0.0.6", 8000));
+                        new OriginAddress(false, "10.0.0.5", 8000, ""),
+                        new OriginAddress(false, "10.0.0.6", 8000, ""));
         assertEquals(origins, page.origins());
         assertEquals(Caching.AS_STATED, page.storePolicy().caching());
         assertEquals(origins, image.origins());

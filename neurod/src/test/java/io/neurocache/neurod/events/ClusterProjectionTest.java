@@ -8,7 +8,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.json.JsonReader;
 import java.io.IOException;
@@ -220,7 +220,7 @@ class ClusterProjectionTest {
     @Test
     void includesRoutesWithHostAndOrigins() throws IOException {
         OriginAddress one = OriginAddress.parse("http://127.0.0.1:9000");
-        projection.routes(new Routes(List.of(Rule.of(Glob.of("img/**"), List.of(one)))));
+        projection.routes(new Routes(List.of(Rules.of(Glob.of("img/**"), List.of(one)))));
         assertEquals(
                 List.of(
                         Map.of(

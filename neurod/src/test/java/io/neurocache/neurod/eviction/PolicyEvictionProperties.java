@@ -7,6 +7,7 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.eviction.EvictionPolicy;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.GroupWeights;
+import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.time.Clock;
@@ -26,7 +27,7 @@ class PolicyEvictionProperties {
     private static PolicyEviction eviction(PolicyKind kind, long bytes) {
         return new PolicyEviction(
                 new MapWords(),
-                kind.create(new PolicyConfig(bytes)),
+                kind.create(new PolicyConfig(bytes, Objective.HITS, 1)),
                 CacheObjective.HITS,
                 new OriginWeights(new GroupWeights(), Clock.systemUTC()),
                 bytes);

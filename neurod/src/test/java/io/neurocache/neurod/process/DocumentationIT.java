@@ -47,7 +47,7 @@ class DocumentationIT {
         origin.createContext("/", DocumentationIT::respond);
         origin.start();
         OriginAddress address =
-                new OriginAddress(false, "127.0.0.1", origin.getAddress().getPort());
+                new OriginAddress(false, "127.0.0.1", origin.getAddress().getPort(), "");
         Path routes = NeurodProcess.origins(folder, address, "default-ttl: 10m");
         node = NeurodProcess.start(folder.resolve("data"), "--origins", routes.toString());
     }

@@ -14,12 +14,11 @@ import io.neurocache.slab.OffHeapTable;
 final class EvictionAge {
     private static final int MAX_OBJECTS = 2_048;
     private static final int MIN_OBJECTS = MAX_OBJECTS / 4;
-    private static final int ALL = 0;
     private static final double WEIGHT = 0.01;
     private static final double MIN_AGE = 4;
     private static final double INITIAL_AGE = 8;
 
-    private final Ghosts shadow = new Ghosts(1);
+    private final Ghosts shadow = new Ghosts();
     private long capacity;
     private final OffHeapTable lastOf = new OffHeapTable(Long.BYTES);
 
@@ -48,11 +47,11 @@ final class EvictionAge {
         int node = shadow.find(hash);
         hit = node != Ghosts.NONE;
         if (node == Ghosts.NONE) {
-            while (shadow.bytes(ALL) + bytes > sampledCapacity()) {
+            while (shadow.bytes() + bytes > sampledCapacity()) {
                 evictOldest(now);
             }
-            node = shadow.add(ALL, hash, bytes);
-            if (shadow.count(ALL) > MAX_OBJECTS) {
+            node = shadow.add(hash, bytes);
+            if (shadow.count() > MAX_OBJECTS) {
                 thin();
             }
         } else {
@@ -67,10 +66,10 @@ final class EvictionAge {
      */
     void capacity(long bytes, long now) {
         capacity = bytes;
-        while (shadow.bytes(ALL) > sampledCapacity()) {
+        while (shadow.bytes() > sampledCapacity()) {
             evictOldest(now);
         }
-        while (sampledBits > 0 && shadow.count(ALL) < MIN_OBJECTS) {
+        while (sampledBits > 0 && shadow.count() < MIN_OBJECTS) {
             sampledBits--;
         }
     }
@@ -96,7 +95,7 @@ final class EvictionAge {
     }
 
     private void evictOldest(long now) {
-        int node = shadow.oldest(ALL);
+        int node = shadow.oldest();
         double age = (double) (now - lastOf.getLong(node, 0));
         double mean = known ? requests + WEIGHT * (age - requests) : age;
         requests = Math.max(MIN_AGE, mean);
@@ -106,7 +105,7 @@ final class EvictionAge {
 
     private void thin() {
         sampledBits++;
-        for (int node = shadow.oldest(ALL); node != Ghosts.NONE; ) {
+        for (int node = shadow.oldest(); node != Ghosts.NONE; ) {
             int next = shadow.newer(node);
             if ((shadow.hash(node) & mask()) != 0) {
                 shadow.remove(node);

@@ -22,42 +22,23 @@ final class Lists {
     private static final int NODE_BYTES = 12;
 
     private final OffHeapTable nodes = new OffHeapTable(NODE_BYTES);
-    private final int maxLists;
     private final int sizeBits;
     private final int mantissaBits;
 
-    private int[] oldest;
-    private int[] newest;
-    private int[] count;
-    private long[] bytes;
+    private final int[] oldest;
+    private final int[] newest;
+    private final int[] count;
+    private final long[] bytes;
 
     Lists(int lists) {
-        this(lists, lists);
-    }
-
-    /** Creates lists that can {@link #grow} up to a maximum number. */
-    Lists(int lists, int maxLists) {
-        this.maxLists = maxLists;
-        sizeBits = Integer.numberOfLeadingZeros(maxLists);
+        sizeBits = Integer.numberOfLeadingZeros(lists);
         mantissaBits = sizeBits - ShortFloat.EXPONENT_BITS;
-        oldest = filled(new int[0], lists);
-        newest = filled(new int[0], lists);
+        oldest = new int[lists];
+        newest = new int[lists];
+        Arrays.fill(oldest, NONE);
+        Arrays.fill(newest, NONE);
         count = new int[lists];
         bytes = new long[lists];
-    }
-
-    /** Returns the number of lists. */
-    int lists() {
-        return count.length;
-    }
-
-    /** Adds empty lists, up to a total number. */
-    void grow(int lists) {
-        Check.argument(lists <= maxLists, "too many lists", lists);
-        oldest = filled(oldest, lists);
-        newest = filled(newest, lists);
-        count = Arrays.copyOf(count, lists);
-        bytes = Arrays.copyOf(bytes, lists);
     }
 
     /** Returns the list that contains a node, or NONE. */
@@ -102,20 +83,6 @@ final class Lists {
         Check.invariant(!contains(node), "already in a list: node", node);
         nodes.putInt(node, LIST_AND_SIZE, ShortFloat.encode(nodeBytes, mantissaBits));
         linkNewest(list, node);
-    }
-
-    /** Adds a node as the oldest of a list. */
-    void addOldest(int list, int node, long nodeBytes) {
-        add(list, node, nodeBytes);
-        int first = oldest[list];
-        if (first != node) {
-            unlink(node);
-            enter(list, node);
-            older(node, NONE);
-            newer(node, first);
-            older(first, node);
-            oldest[list] = node;
-        }
     }
 
     /** Removes a node from its list. */
@@ -181,11 +148,5 @@ final class Lists {
 
     private void newer(int node, int link) {
         nodes.putInt(node, NEWER, link + 1);
-    }
-
-    private static int[] filled(int[] array, int length) {
-        int[] longer = Arrays.copyOf(array, length);
-        Arrays.fill(longer, array.length, length, NONE);
-        return longer;
     }
 }

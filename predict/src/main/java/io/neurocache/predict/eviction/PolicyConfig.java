@@ -21,14 +21,4 @@ public record PolicyConfig(long capacity, Objective objective, long seed, GroupW
     public PolicyConfig(long capacity, Objective objective, long seed) {
         this(capacity, objective, seed, new GroupWeights());
     }
-
-    /** Creates the configuration of a cache that maximizes hits. */
-    public PolicyConfig(long capacity) {
-        this(capacity, Objective.HITS);
-    }
-
-    /** Creates the configuration of a cache with objects of different sizes. */
-    public PolicyConfig(long capacity, Objective objective) {
-        this(capacity, objective, 1);
-    }
 }

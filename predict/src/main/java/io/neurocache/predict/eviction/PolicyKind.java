@@ -1,8 +1,5 @@
 package io.neurocache.predict.eviction;
 
-import java.util.Locale;
-import java.util.Optional;
-
 /** The eviction policies, with their names on the command line. */
 public enum PolicyKind {
     /** Least recently used. */
@@ -28,16 +25,6 @@ public enum PolicyKind {
     /** Returns the name used on the command line. */
     public String label() {
         return label;
-    }
-
-    /** Returns the policy with a command-line name, ignoring case. */
-    public static Optional<PolicyKind> of(String label) {
-        for (PolicyKind kind : values()) {
-            if (kind.label.equals(label.toLowerCase(Locale.ROOT))) {
-                return Optional.of(kind);
-            }
-        }
-        return Optional.empty();
     }
 
     /** Creates a policy for an empty cache. */

@@ -19,7 +19,7 @@ final class S3FifoPolicy implements TakeoverPolicy {
     private static final int MAX_FREQUENCY = 3;
 
     private final Lists queues = new Lists(2);
-    private final Ghosts ghosts = new Ghosts(1);
+    private final Ghosts ghosts = new Ghosts();
     private long smallBytes;
     private long mainBytes;
     private final OffHeapTable frequency = new OffHeapTable(1);
@@ -84,8 +84,8 @@ final class S3FifoPolicy implements TakeoverPolicy {
             return;
         }
         if (queue == SMALL) {
-            ghosts.add(0, hashes.getLong(id, 0), queues.bytesOf(id));
-            ghosts.shrink(0, mainBytes);
+            ghosts.add(hashes.getLong(id, 0), queues.bytesOf(id));
+            ghosts.shrink(mainBytes);
         }
         queues.remove(id);
     }
@@ -127,7 +127,7 @@ final class S3FifoPolicy implements TakeoverPolicy {
     @Override
     public void setCapacity(long bytes) {
         splitCapacity(bytes);
-        ghosts.shrink(0, mainBytes);
+        ghosts.shrink(mainBytes);
     }
 
     /** Reinserts objects that were requested; each round uses up one hit. */

@@ -5,7 +5,7 @@
  * flat arrays.
  *
  * <pre>{@code
- * Policy policy = PolicyKind.of("s3fifo").create(new PolicyConfig(capacityBytes));
+ * Policy policy = PolicyKind.S3FIFO.create(new PolicyConfig(capacity, Objective.HITS, seed));
  * if (cached(key)) {
  *     policy.hit(idOf(key));
  * } else if (policy.admit(hash(key), bytes)) {

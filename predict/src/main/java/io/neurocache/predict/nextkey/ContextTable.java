@@ -183,16 +183,6 @@ final class ContextTable {
         return SuccessorPool.reference(successor(at, rank));
     }
 
-    /** Returns the count of a successor by rank, the most frequent first. */
-    int count(int at, int rank) {
-        return SuccessorPool.count(successor(at, rank));
-    }
-
-    /** Returns the mean position of a successor in units of 1/16, or 0 if it has none. */
-    int position(int at, int rank) {
-        return SuccessorPool.position(successor(at, rank));
-    }
-
     /** Adds to the count of a successor and to the total. */
     void add(int at, int reference, int count) {
         if (capacity(at) > 0) {

@@ -1,8 +1,6 @@
 package io.neurocache.predict.nextkey;
 
 import io.neurocache.base.Check;
-import java.util.Arrays;
-import java.util.List;
 
 /**
  * The keys that a client will most likely request next, best first.
@@ -74,10 +72,5 @@ public final class Ranking {
     /** Returns the probability that the next key is not among the candidates. */
     public float otherProbability() {
         return otherProbability;
-    }
-
-    /** Returns a copy of the keys. */
-    public List<String> keys() {
-        return Arrays.stream(slots, 0, size).mapToObj(keyTable::name).toList();
     }
 }

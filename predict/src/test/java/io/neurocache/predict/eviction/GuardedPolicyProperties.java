@@ -68,7 +68,7 @@ class GuardedPolicyProperties {
 
     @Test
     void statsReportTheComparedRequests() {
-        GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(60));
+        GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(60, Objective.HITS, 1));
         PolicyDriver driver = new PolicyDriver(policy, 60, 1, false);
         for (int i = 0; i < 2_000; i++) {
             driver.step();

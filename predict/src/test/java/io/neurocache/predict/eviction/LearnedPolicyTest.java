@@ -147,7 +147,7 @@ class LearnedPolicyTest {
     /** A refreshed object is requested and added before its older copy is removed. */
     @Test
     void sizesAddUpAfterResponsesAreReplacedByLargerOnes() {
-        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(1_000));
+        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(1_000, Objective.HITS, 1));
         for (int id = 0; id < 100; id++) {
             policy.admit(hash(7), 1 + id);
             policy.added(id, hash(7), 1 + id);

@@ -40,9 +40,9 @@ class PageLinksTest {
         String beyond = images.getLast().target();
         links.filled("/page.html", images);
         ranker.learn(1, 0, "/page.html", ResourceKind.PAGE);
-        assertFalse(ranker.rank(1).keys().contains(beyond));
+        assertFalse(keys(ranker.rank(1)).contains(beyond));
         ranker.learn(1, 0, "/1.png", ResourceKind.RESOURCE);
-        assertTrue(ranker.rank(1).keys().contains(beyond));
+        assertTrue(keys(ranker.rank(1)).contains(beyond));
     }
 
     @Test
@@ -51,9 +51,9 @@ class PageLinksTest {
             fill(i);
         }
         ranker.learn(1, 0, "/0.html", ResourceKind.PAGE);
-        assertFalse(ranker.rank(1).keys().contains("/0.png"));
+        assertFalse(keys(ranker.rank(1)).contains("/0.png"));
         ranker.learn(1, 0, "/8.html", ResourceKind.PAGE);
-        assertTrue(ranker.rank(1).keys().contains("/8.png"));
+        assertTrue(keys(ranker.rank(1)).contains("/8.png"));
     }
 
     private void visit(int page) {
@@ -70,5 +70,9 @@ class PageLinksTest {
                 List.of(
                         new Link("/about.html", Role.ANCHOR),
                         new Link("/" + page + ".png", Role.IMAGE)));
+    }
+
+    private static List<String> keys(Ranking ranking) {
+        return IntStream.range(0, ranking.size()).mapToObj(ranking::key).toList();
     }
 }

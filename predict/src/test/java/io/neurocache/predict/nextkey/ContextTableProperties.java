@@ -26,8 +26,13 @@ class ContextTableProperties {
         }
         int at = table.find(1);
         for (int rank = 0; rank < counts.size(); rank++) {
-            assertEquals(counts.get(table.reference(at, rank)), table.count(at, rank));
-            assertTrue(rank == 0 || table.count(at, rank) <= table.count(at, rank - 1));
+            assertEquals(
+                    counts.get(table.reference(at, rank)),
+                    SuccessorPool.count(table.successor(at, rank)));
+            assertTrue(
+                    rank == 0
+                            || SuccessorPool.count(table.successor(at, rank))
+                                    <= SuccessorPool.count(table.successor(at, rank - 1)));
         }
         assertEquals(successors.size(), counts.isEmpty() ? 0 : table.total(at));
     }
@@ -43,7 +48,7 @@ class ContextTableProperties {
             assertTrue(table.size(at) >= 1 && table.size(at) <= ContextTable.MAX_SUCCESSORS);
             int sum = 0;
             for (int rank = 0; rank < table.size(at); rank++) {
-                sum += table.count(at, rank);
+                sum += SuccessorPool.count(table.successor(at, rank));
             }
             assertTrue(sum <= table.total(at), sum + " of " + table.total(at));
         }

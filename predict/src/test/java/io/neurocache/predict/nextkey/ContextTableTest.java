@@ -57,7 +57,10 @@ class ContextTableTest {
             table.add(at, i % 4 == 0 ? 2 : 1, 1);
         }
         assertEquals(1, table.reference(at, 0));
-        double share = (double) table.count(at, 0) / (table.count(at, 0) + table.count(at, 1));
+        double share =
+                (double) SuccessorPool.count(table.successor(at, 0))
+                        / (SuccessorPool.count(table.successor(at, 0))
+                                + SuccessorPool.count(table.successor(at, 1)));
         assertEquals(.75, share, .01);
     }
 
@@ -69,8 +72,8 @@ class ContextTableTest {
         table.addToVisit(at, 9, 2);
         table.visit(at);
         table.addToVisit(at, 9, 4);
-        assertEquals(3 * 16, table.position(at, 0));
-        assertEquals(2, table.count(at, 0));
+        assertEquals(3 * 16, SuccessorPool.position(table.successor(at, 0)));
+        assertEquals(2, SuccessorPool.count(table.successor(at, 0)));
         assertEquals(2, table.total(at));
     }
 

@@ -35,7 +35,7 @@ class RankerProperties {
                 sum += probability;
             }
             assertEquals(1, sum, 1e-4);
-            assertEquals(ranking.size(), new HashSet<>(ranking.keys()).size());
+            assertEquals(ranking.size(), new HashSet<>(RankerTest.keys(ranking)).size());
         }
     }
 

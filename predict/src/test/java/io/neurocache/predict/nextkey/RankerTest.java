@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RankerTest {
@@ -67,7 +68,7 @@ class RankerTest {
             }
             Ranking one = ranker.rank(client);
             Ranking two = other.rank(client);
-            assertEquals(one.keys(), two.keys());
+            assertEquals(keys(one), keys(two));
             assertEquals(one.otherProbability(), two.otherProbability());
         }
     }
@@ -119,7 +120,7 @@ class RankerTest {
         Ranker linked = new Ranker(SMALL, List.of(links));
         linked.learn(1, 0, "/new.html", ResourceKind.PAGE);
         Ranking ranking = linked.rank(1);
-        assertTrue(ranking.keys().contains("/unseen.png"));
+        assertTrue(keys(ranking).contains("/unseen.png"));
     }
 
     @Test
@@ -166,5 +167,9 @@ class RankerTest {
             ranker.learn(client, 0, key, ResourceKind.ofKey(key));
             ranker.rank(client);
         }
+    }
+
+    static List<String> keys(Ranking ranking) {
+        return IntStream.range(0, ranking.size()).mapToObj(ranking::key).toList();
     }
 }

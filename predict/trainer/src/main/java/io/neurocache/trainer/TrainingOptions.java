@@ -46,20 +46,4 @@ public record TrainingOptions(
         Check.argument(learningRate > 0 && learningRate < 1, "learning rate out of range");
         Check.argument(dropout >= 0 && dropout < 1, "dropout out of range");
     }
-
-    /** Returns the same options with other limits on steps and time. */
-    public TrainingOptions with(int otherSteps, Duration otherTime) {
-        return new TrainingOptions(
-                slots,
-                context,
-                width,
-                heads,
-                layers,
-                otherSteps,
-                otherTime,
-                rows,
-                learningRate,
-                dropout,
-                seed);
-    }
 }

@@ -16,6 +16,7 @@ import io.neurocache.predict.gpt.Vocabulary;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerConfig;
+import io.neurocache.predict.nextkey.Ranking;
 import io.neurocache.predict.nextkey.ResourceKind;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -145,7 +147,7 @@ class GptTrainerTest {
             assertTrue(answered.await(30, TimeUnit.SECONDS), "predictions were computed");
             // The ranker has seen the backward order only up to here, but the model knows how it
             // continues.
-            assertTrue(ranker.rank(1).keys().contains("/pages/p2.html"), "p2 is offered");
+            assertTrue(keys(ranker.rank(1)).contains("/pages/p2.html"), "p2 is offered");
             assertEquals(3, service.stats().predictions());
         }
     }
@@ -209,5 +211,9 @@ class GptTrainerTest {
                         TrainerException.class,
                         () -> new GptTrainer(corpus, options(1), Optional.empty()));
         assertTrue(String.valueOf(e.getMessage()).contains("not enough training data"));
+    }
+
+    private static List<String> keys(Ranking ranking) {
+        return IntStream.range(0, ranking.size()).mapToObj(ranking::key).toList();
     }
 }

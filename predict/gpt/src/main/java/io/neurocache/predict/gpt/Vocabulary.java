@@ -22,7 +22,6 @@ public final class Vocabulary {
     private final long seed;
     private final List<Slot> slots;
     private final Map<String, Integer> slotOfKey;
-    private final ResourceKind[] kinds;
 
     /**
      * A slot with its key.
@@ -50,10 +49,6 @@ public final class Vocabulary {
         this.seed = seed;
         this.slots = List.copyOf(slots);
         this.slotOfKey = HashMap.newHashMap(slots.size());
-        this.kinds =
-                slots.stream()
-                        .map(slot -> ResourceKind.ofKey(slot.key()))
-                        .toArray(ResourceKind[]::new);
         for (int slot = 0; slot < slots.size(); slot++) {
             Integer other = slotOfKey.put(slots.get(slot).key(), slot);
             Check.argument(other == null, "two slots with the same key", slot);
@@ -105,11 +100,6 @@ public final class Vocabulary {
     /** Returns the filled slots. */
     public List<Slot> slots() {
         return slots;
-    }
-
-    /** Returns the resource kind of a filled slot, guessed from its key. */
-    ResourceKind kind(int slot) {
-        return kinds[slot];
     }
 
     /** Returns the outcome for a key: its slot, or the last one for "a key without a slot". */

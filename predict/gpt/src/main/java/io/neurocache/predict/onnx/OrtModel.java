@@ -13,7 +13,6 @@ import java.nio.LongBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +80,6 @@ public final class OrtModel implements AutoCloseable {
         options.addConfigEntry("session.intra_op.allow_spinning", "0");
         options.addConfigEntry("session.inter_op.allow_spinning", "0");
         return options;
-    }
-
-    /** Returns whether the inputs and outputs have exactly these names. */
-    public boolean has(Set<String> inputs, Set<String> outputs) {
-        return session.getInputNames().equals(inputs) && session.getOutputNames().equals(outputs);
     }
 
     /** Adds a reference; returns false if the model is already closed. */

@@ -10,6 +10,7 @@ import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerConfig;
+import io.neurocache.predict.nextkey.Ranking;
 import io.neurocache.predict.nextkey.ResourceKind;
 import io.neurocache.predict.pipeline.ModelStats;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,7 +56,7 @@ class GptServiceTest {
     private static List<String> ranking(GptService service, long client) {
         Ranker ranker = new Ranker(RANKER, List.of(service.source()));
         ranker.learn(client, 0, TestModels.key(5), ResourceKind.PAGE);
-        return ranker.rank(client).keys();
+        return keys(ranker.rank(client));
     }
 
     @Test
@@ -95,7 +97,7 @@ class GptServiceTest {
                             .key();
             Ranker ranker = new Ranker(RANKER, List.of(service.source()));
             ranker.learn(1, 0, likeliest, ResourceKind.PAGE);
-            List<String> ranking = ranker.rank(1).keys();
+            List<String> ranking = keys(ranker.rank(1));
             assertEquals(GptPrediction.MAX_EXPECTED - 1, ranking.size());
             assertFalse(ranking.contains(likeliest), "it was just requested");
         }
@@ -223,5 +225,9 @@ class GptServiceTest {
         assertThrows(IllegalArgumentException.class, () -> new GptConfig(1, 0, 1, second));
         assertThrows(IllegalArgumentException.class, () -> new GptConfig(1, 1, 0, second));
         assertThrows(IllegalArgumentException.class, () -> new GptConfig(1, 1, 1, Duration.ZERO));
+    }
+
+    private static List<String> keys(Ranking ranking) {
+        return IntStream.range(0, ranking.size()).mapToObj(ranking::key).toList();
     }
 }

@@ -10,7 +10,6 @@ import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OrtModelTest {
@@ -30,8 +29,6 @@ class OrtModelTest {
     @Test
     void itComputesTheOutputs() throws ModelException {
         try (OrtModel model = OrtModel.load(doubling())) {
-            assertTrue(model.has(Set.of("x"), Set.of("y")));
-            assertFalse(model.has(Set.of("x", "z"), Set.of("y")));
             float[] y = new float[3];
             model.run(List.of(x(1, 2, 3)), Map.of("y", y));
             assertArrayEquals(new float[] {2, 4, 6}, y);

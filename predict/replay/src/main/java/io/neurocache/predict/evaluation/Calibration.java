@@ -25,17 +25,6 @@ public record Calibration(List<Tenth> tenths) {
      */
     public record Tenth(int count, double mean, double hitShare) {}
 
-    /** Returns the mean difference between probability and frequency, weighted by predictions. */
-    public double error() {
-        double sum = 0;
-        long count = 0;
-        for (Tenth tenth : tenths) {
-            sum += tenth.count * Math.abs(tenth.mean - tenth.hitShare);
-            count += tenth.count;
-        }
-        return count == 0 ? 0 : sum / count;
-    }
-
     /** Collects predictions. */
     static final class Builder {
         private final int[] counts = new int[TENTHS];

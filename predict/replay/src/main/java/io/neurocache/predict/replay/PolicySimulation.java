@@ -24,10 +24,6 @@ final class PolicySimulation implements Simulation {
     private int ids;
     private long used;
 
-    PolicySimulation(Trace trace, Policy policy, long capacity) {
-        this(trace, policy, capacity, _ -> 1);
-    }
-
     /** Creates a cache whose misses have a cost that depends on the key. */
     PolicySimulation(Trace trace, Policy policy, long capacity, IntToDoubleFunction missCost) {
         this(trace, policy, capacity, missCost, _ -> GroupWeights.NONE);

@@ -16,11 +16,6 @@ public sealed interface ReplayPolicy {
     /** Returns the name used on the command line and in reports. */
     String label();
 
-    /** Returns whether the policy does not know future requests. */
-    default boolean isOnline() {
-        return true;
-    }
-
     /** Returns the caches to simulate; if there are several, the one that saves the most counts. */
     List<Simulation> simulations(Trace trace, long capacity, ReplayOptions options);
 
@@ -100,11 +95,6 @@ public sealed interface ReplayPolicy {
         @Override
         public String label() {
             return "belady";
-        }
-
-        @Override
-        public boolean isOnline() {
-            return false;
         }
 
         @Override

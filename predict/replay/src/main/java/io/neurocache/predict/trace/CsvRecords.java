@@ -45,11 +45,6 @@ final class CsvRecords {
         return true;
     }
 
-    /** Returns the line on which the record starts. */
-    long line() {
-        return line;
-    }
-
     int fields() {
         return fields;
     }

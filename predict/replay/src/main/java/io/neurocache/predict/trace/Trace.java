@@ -51,11 +51,6 @@ public final class Trace {
         return columns.keys.size();
     }
 
-    /** Returns the number of distinct clients. */
-    public int clients() {
-        return columns.clients.size();
-    }
-
     /**
      * Returns the time in seconds since the epoch or in units of the source, or {@link #NO_TIME}.
      */
@@ -63,7 +58,7 @@ public final class Trace {
         return columns.time[request];
     }
 
-    /** Returns the client, a number below {@link #clients}, or {@link #NO_CLIENT}. */
+    /** Returns the number of the client, or {@link #NO_CLIENT}. */
     public int client(int request) {
         return columns.client[request];
     }
@@ -139,11 +134,6 @@ public final class Trace {
     /** Returns a well-mixed hash of a key; the same in every run. */
     public long keyHash(int key) {
         return columns.keys.hash(key);
-    }
-
-    /** Returns the text of a client. */
-    public String clientName(int client) {
-        return columns.clients.name(client);
     }
 
     /** Returns the number of log lines of a kind that are not requests of the trace. */

@@ -6,15 +6,7 @@ import java.io.IOException;
 public final class TraceException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final long line;
-
     TraceException(String name, long line, String what) {
         super(name + ":" + line + ": " + what);
-        this.line = line;
-    }
-
-    /** Returns the number of the invalid line, starting at 1. */
-    public long line() {
-        return line;
     }
 }

@@ -38,7 +38,6 @@ class AccuracyTest {
         assertEquals(
                 List.of(new Calibration.Tenth(1, 2 / 3.0, 1), new Calibration.Tenth(2, 1, .5)),
                 tenths);
-        assertEquals((1 / 3.0 + 2 * .5) / 3, accuracy.calibration().error(), 1e-9);
     }
 
     private static Trace trace(String... requests) {

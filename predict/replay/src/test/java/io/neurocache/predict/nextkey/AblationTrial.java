@@ -1,6 +1,7 @@
 package io.neurocache.predict.nextkey;
 
 import io.neurocache.predict.evaluation.Accuracy;
+import io.neurocache.predict.evaluation.Calibration;
 import io.neurocache.predict.evaluation.RankerPredictor;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
@@ -87,8 +88,19 @@ final class AblationTrial {
                 name,
                 accuracy.top1(),
                 accuracy.top5(),
-                accuracy.calibration().error(),
+                error(accuracy.calibration()),
                 ranker.stats().contexts(),
                 ranker.stats().contextBytes());
+    }
+
+    /** Returns the mean difference between probability and frequency, weighted by predictions. */
+    private static double error(Calibration calibration) {
+        double sum = 0;
+        long count = 0;
+        for (Calibration.Tenth tenth : calibration.tenths()) {
+            sum += tenth.count() * Math.abs(tenth.mean() - tenth.hitShare());
+            count += tenth.count();
+        }
+        return count == 0 ? 0 : sum / count;
     }
 }

@@ -50,7 +50,7 @@ final class AdversarialLoad {
 
     static PolicySimulation simulation(Trace trace, PolicyKind kind, long capacity) {
         PolicyConfig config = new PolicyConfig(capacity, Objective.HITS, 1);
-        return new PolicySimulation(trace, kind.create(config), capacity);
+        return new PolicySimulation(trace, kind.create(config), capacity, _ -> 1);
     }
 
     private static Trace universe(int keys) {

@@ -43,7 +43,7 @@ class LearnedPolicyRegretTest {
     /** Returns the hits per window of the trace. */
     private static long[] hits(Trace trace, PolicyKind kind) {
         PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
-        Simulation simulation = new PolicySimulation(trace, kind.create(config), CAPACITY);
+        Simulation simulation = new PolicySimulation(trace, kind.create(config), CAPACITY, _ -> 1);
         long[] hits = new long[REQUESTS / WINDOW];
         for (int i = 0; i < REQUESTS; i++) {
             hits[i / WINDOW] += simulation.request(trace.key(i)) ? 1 : 0;

@@ -30,7 +30,7 @@ class WarmRestartTest {
     }
 
     private static BitSet hits(LearningPolicy policy, Trace trace) {
-        Simulation cache = new PolicySimulation(trace, policy, CAPACITY);
+        Simulation cache = new PolicySimulation(trace, policy, CAPACITY, _ -> 1);
         BitSet hits = new BitSet();
         for (int i = 0; i < trace.requests(); i++) {
             hits.set(i, cache.request(trace.key(i)));

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,12 +35,12 @@ class TraceReaderTest {
         Trace trace = read("time,client,key,size\n5,x,/a,10\n6,,/b,30\n6,y,/a,10\n");
         assertEquals(3, trace.requests());
         assertEquals(2, trace.keys());
-        assertEquals(2, trace.clients());
+        assertEquals(2, clients(trace));
         assertEquals(6, trace.time(1));
         assertEquals(Trace.NO_CLIENT, trace.client(1));
         assertEquals(trace.key(0), trace.key(2));
         assertEquals("/b", trace.keyName(trace.key(1)));
-        assertEquals("y", trace.clientName(trace.client(2)));
+        assertEquals(1, trace.client(2));
         assertEquals(40, trace.footprint());
         assertTrue(trace.sized());
     }
@@ -81,7 +82,7 @@ class TraceReaderTest {
         Trace trace = read(LOG);
         assertEquals(2, trace.requests());
         assertEquals(1, trace.keys());
-        assertEquals(2, trace.clients());
+        assertEquals(2, clients(trace));
         assertEquals(807_249_601L, trace.time(0));
         assertEquals(10, trace.size(0));
         assertEquals(1, trace.skippedLines(LogEntry.Kind.OTHER_METHOD));
@@ -122,7 +123,7 @@ class TraceReaderTest {
             })
     void theErrorNamesTheInvalidCsvLine(String text) {
         TraceException e = assertThrows(TraceException.class, () -> read(text));
-        assertEquals(3, e.line(), e.toString());
+        assertTrue(e.toString().contains(":3: "), e.toString());
         assertTrue(e.toString().contains(": some.csv:3: "), e.toString());
     }
 
@@ -143,7 +144,8 @@ class TraceReaderTest {
     void tooManyInvalidLogLinesAreAnError() {
         String text = LOG + "bad\n".repeat(AccessLog.MAX_BAD_LINES + 1);
         TraceException e = assertThrows(TraceException.class, () -> read(text));
-        assertEquals(4 + AccessLog.MAX_BAD_LINES + 1, e.line());
+        int line = 4 + AccessLog.MAX_BAD_LINES + 1;
+        assertTrue(e.toString().contains(":" + line + ": "), e.toString());
     }
 
     private static Trace read(String text) throws IOException {
@@ -165,5 +167,13 @@ class TraceReaderTest {
         assertEquals(1_700_000_002, trace.time(1));
         assertEquals(List.of("/a", "/b"), List.of(trace.keyName(0), trace.keyName(1)));
         assertEquals(trace.client(0), trace.client(2));
+    }
+
+    private static long clients(Trace trace) {
+        return IntStream.range(0, trace.requests())
+                .map(trace::client)
+                .filter(client -> client != Trace.NO_CLIENT)
+                .distinct()
+                .count();
     }
 }

@@ -79,12 +79,7 @@ public final class BPlusTree implements AutoCloseable {
 
     // ---- Reading.
 
-    /** Returns a copy of the value of a key; null if there is none. */
-    public byte @Nullable [] get(byte[] key) {
-        return get(key, key.length);
-    }
-
-    /** Like {@link #get(byte[])}, for a key in the first bytes of an array. */
+    /** Returns a copy of the value of the key in the first bytes of an array; null if none. */
     public byte @Nullable [] get(byte[] key, int keyLength) {
         return TreeWalk.find(pages.chunks(), writer.root(), key, keyLength);
     }
@@ -97,19 +92,6 @@ public final class BPlusTree implements AutoCloseable {
     /** Returns the number of keys. */
     public long count() {
         return count;
-    }
-
-    /**
-     * Returns the length of the file in bytes. It is completely on disk, and in memory as far as
-     * the kernel caches it.
-     */
-    public long fileBytes() {
-        return pages.fileBytes();
-    }
-
-    /** Returns the size of the pages in use, in bytes. */
-    public long usedBytes() {
-        return (long) (pages.pageCount() - pages.freeCount()) * Node.PAGE_BYTES;
     }
 
     /**
@@ -133,18 +115,10 @@ public final class BPlusTree implements AutoCloseable {
     // ---- Changing.
 
     /**
-     * Sets the value of a key.
+     * Sets the value of a key. Both are the first bytes of arrays, which the caller can reuse.
      *
      * @return whether the key is new
      * @throws IOException if the file must grow and the disk is full; the tree is unchanged then
-     */
-    public boolean put(byte[] key, byte[] value) throws IOException {
-        return put(key, key.length, value, value.length);
-    }
-
-    /**
-     * Like {@link #put(byte[], byte[])}, for a key and a value in the first bytes of two arrays,
-     * which the caller can reuse.
      */
     public boolean put(byte[] key, int keyLength, byte[] value, int valueLength)
             throws IOException {

@@ -17,7 +17,6 @@ import io.neurocache.raft.server.RaftServer;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -223,11 +222,6 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     /** Returns statistics of client requests. */
     public KvStatistics statistics() {
         return handler().metrics().statistics(raft.internalErrors(), raft.ignoredMessages());
-    }
-
-    /** Returns the address that the server listens on. */
-    public InetSocketAddress address() {
-        return raft.address();
     }
 
     /** Replaces the secret and certificates for new connections, in both directions. */

@@ -161,11 +161,6 @@ public final class KvStateMachine {
         return table.size() - catalog.count() - purges.count();
     }
 
-    /** Returns the number of catalog entries. */
-    public long cacheEntries() {
-        return catalog.count();
-    }
-
     /** Returns the catalog entry of a cached object, or null if there is none. */
     public @Nullable CacheEntry cacheEntry(ByteString key) {
         return catalog.get(key);

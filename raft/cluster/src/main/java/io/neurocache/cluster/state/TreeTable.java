@@ -184,11 +184,6 @@ public final class TreeTable implements KvTable, AutoCloseable {
         }
     }
 
-    /** Returns the size of the file in bytes. */
-    public long fileBytes() {
-        return tree.fileBytes();
-    }
-
     /** {@inheritDoc} Close it on the thread that applies entries, after the last read. */
     @Override
     public View view() {

@@ -1,5 +1,7 @@
 package io.neurocache.cluster.btree;
 
+import static io.neurocache.cluster.btree.Trees.get;
+import static io.neurocache.cluster.btree.Trees.put;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -92,10 +94,10 @@ final class BPlusTreeProperties {
             } else {
                 byte[] key = key();
                 byte[] value = bytes(random.nextInt(mix.valueBytes + 1));
-                assertEquals(model.put(key, value) == null, tree.put(key, value));
+                assertEquals(model.put(key, value) == null, put(tree, key, value));
             }
             byte[] key = key();
-            assertArrayEquals(model.get(key), tree.get(key));
+            assertArrayEquals(model.get(key), get(tree, key));
             assertEquals(model.size(), tree.count());
         }
 
@@ -171,7 +173,7 @@ final class BPlusTreeProperties {
             compareView();
             TreeAudit.check(tree);
             for (Map.Entry<byte[], byte[]> entry : model.entrySet()) {
-                assertArrayEquals(entry.getValue(), tree.get(entry.getKey()));
+                assertArrayEquals(entry.getValue(), get(tree, entry.getKey()));
             }
         }
 

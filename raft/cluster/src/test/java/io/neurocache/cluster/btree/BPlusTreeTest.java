@@ -1,5 +1,7 @@
 package io.neurocache.cluster.btree;
 
+import static io.neurocache.cluster.btree.Trees.get;
+import static io.neurocache.cluster.btree.Trees.put;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,7 +39,7 @@ class BPlusTreeTest {
     @Test
     void emptyTreeHasNoKeys() throws IOException {
         try (BPlusTree tree = BPlusTree.create(file())) {
-            assertNull(tree.get(bytes("a")));
+            assertNull(get(tree, bytes("a")));
             assertFalse(tree.remove(bytes("a")));
             assertEquals(0, tree.count());
             tree.scan(new byte[0], (key, value) -> fail());
@@ -56,7 +58,7 @@ class BPlusTreeTest {
             keys[2] = 'x';
             assertFalse(tree.put(keys, 2, values, 5));
             assertArrayEquals(new byte[] {0, 0, 0, 7, 0}, tree.get(keys, 2));
-            assertArrayEquals(Arrays.copyOf(values, 9_000), tree.get(bytes("abc")));
+            assertArrayEquals(Arrays.copyOf(values, 9_000), get(tree, bytes("abc")));
             assertNull(tree.get(keys, 3));
             TreeAudit.check(tree);
         }
@@ -70,7 +72,7 @@ class BPlusTreeTest {
     void scanIsOrderedByUnsignedBytesAndCanStop() throws IOException {
         try (BPlusTree tree = BPlusTree.create(file())) {
             for (String key : List.of("b", "a", "é", "ab", "z", "a\0")) {
-                tree.put(bytes(key), bytes("v" + key));
+                put(tree, bytes(key), bytes("v" + key));
             }
             List<String> seen = new ArrayList<>();
             tree.scan(
@@ -89,9 +91,9 @@ class BPlusTreeTest {
         try (BPlusTree tree = BPlusTree.create(file())) {
             byte[] tooLong = new byte[BPlusTree.MAX_KEY_BYTES + 1];
             byte[] tooMuch = new byte[BPlusTree.MAX_VALUE_BYTES + 1];
-            assertThrows(IllegalArgumentException.class, () -> tree.put(new byte[0], tooLong));
-            assertThrows(IllegalArgumentException.class, () -> tree.put(tooLong, new byte[0]));
-            assertThrows(IllegalArgumentException.class, () -> tree.put(bytes("a"), tooMuch));
+            assertThrows(IllegalArgumentException.class, () -> put(tree, new byte[0], tooLong));
+            assertThrows(IllegalArgumentException.class, () -> put(tree, tooLong, new byte[0]));
+            assertThrows(IllegalArgumentException.class, () -> put(tree, bytes("a"), tooMuch));
             assertEquals(0, tree.count());
         }
     }
@@ -101,7 +103,7 @@ class BPlusTreeTest {
         try (BPlusTree tree = BPlusTree.create(file())) {
             int keys = 100_000;
             for (int i = 0; i < keys; i++) {
-                tree.put(key(i), key(i));
+                put(tree, key(i), key(i));
             }
             // A cell of 22 bytes and its slot of two: 24 bytes for each key, in full pages.
             double fill = 24.0 * keys / ((double) tree.pagesInUse() * Node.PAGE_BYTES);
@@ -114,9 +116,9 @@ class BPlusTreeTest {
     void emptiedTreeReleasesItsPages() throws IOException {
         try (BPlusTree tree = BPlusTree.create(file())) {
             for (int i = 0; i < 20_000; i++) {
-                tree.put(key(i * 7919L % 20_000), new byte[i % 3000]);
+                put(tree, key(i * 7919L % 20_000), new byte[i % 3000]);
             }
-            long used = tree.usedBytes();
+            long used = (long) tree.pagesInUse() * Node.PAGE_BYTES;
             for (int i = 0; i < 20_000; i++) {
                 assertTrue(tree.remove(key(i * 104729L % 20_000)));
                 if (i % 4096 == 0) {
@@ -133,7 +135,7 @@ class BPlusTreeTest {
     void aSparseTreeShrinksToAFewPages() throws IOException {
         try (BPlusTree tree = BPlusTree.create(file())) {
             for (int i = 0; i < 50_000; i++) {
-                tree.put(key(i), key(i));
+                put(tree, key(i), key(i));
             }
             int full = tree.pagesInUse();
             for (int i = 0; i < 50_000; i++) {
@@ -150,7 +152,7 @@ class BPlusTreeTest {
     void viewDoesNotChangeWhileAnotherThreadReadsIt() throws Exception {
         try (BPlusTree tree = BPlusTree.create(file())) {
             for (int i = 0; i < 50_000; i++) {
-                tree.put(key(i), key(i));
+                put(tree, key(i), key(i));
             }
             AtomicLong sum = new AtomicLong();
             try (TreeView view = tree.view()) {
@@ -166,7 +168,7 @@ class BPlusTreeTest {
                     if (i % 3 == 0) {
                         tree.remove(key(i));
                     } else {
-                        tree.put(key(i), new byte[i % 2000]);
+                        put(tree, key(i), new byte[i % 2000]);
                     }
                 }
                 reader.join();
@@ -192,13 +194,13 @@ class BPlusTreeTest {
     @Test
     void fileWithoutTheMarkDoesNotOpen() throws IOException {
         BPlusTree tree = BPlusTree.create(file());
-        tree.put(bytes("a"), bytes("1"));
+        put(tree, bytes("a"), bytes("1"));
         tree.close();
         assertNull(BPlusTree.openMarked(file(), 7));
         assertNull(BPlusTree.openMarked(directory.resolve("none"), 7));
 
         tree = BPlusTree.create(file());
-        tree.put(bytes("a"), bytes("1"));
+        put(tree, bytes("a"), bytes("1"));
         tree.closeCleanly(6);
         assertNull(BPlusTree.openMarked(file(), 7));
     }
@@ -206,7 +208,7 @@ class BPlusTreeTest {
     @Test
     void truncatedFileHasNoMark() throws IOException {
         BPlusTree tree = BPlusTree.create(file());
-        tree.put(bytes("a"), bytes("1"));
+        put(tree, bytes("a"), bytes("1"));
         tree.closeCleanly(7);
         try (RandomAccessFile raw = new RandomAccessFile(file().toFile(), "rw")) {
             raw.setLength(raw.length() - 1);
@@ -218,7 +220,7 @@ class BPlusTreeTest {
     void fileWithADamagedHeaderHasNoMark() throws IOException {
         for (int at = 0; at < 56; at++) {
             BPlusTree tree = BPlusTree.create(file());
-            tree.put(bytes("a"), bytes("1"));
+            put(tree, bytes("a"), bytes("1"));
             tree.closeCleanly(7);
             try (RandomAccessFile raw = new RandomAccessFile(file().toFile(), "rw")) {
                 raw.seek(at);

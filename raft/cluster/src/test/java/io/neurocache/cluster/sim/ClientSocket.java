@@ -92,7 +92,7 @@ final class ClientSocket implements Network.Socket {
         System.arraycopy(bytes, 0, all, unread.length, bytes.length);
         int at = 0;
         try {
-            int length = Frames.payloadLength(all, at, all.length - at);
+            int length = Frames.payloadLength(all, at, all.length - at, Frames.MAX_BYTES);
             while (length != Frames.INCOMPLETE && all.length - at - Frames.LENGTH_BYTES >= length) {
                 at += Frames.LENGTH_BYTES;
                 ReplyFrame reply = ReplyReader.read(all, at, length);
@@ -100,7 +100,7 @@ final class ClientSocket implements Network.Socket {
                 if (!isClosed) {
                     listener.replied(reply);
                 }
-                length = Frames.payloadLength(all, at, all.length - at);
+                length = Frames.payloadLength(all, at, all.length - at, Frames.MAX_BYTES);
             }
         } catch (WireException e) {
             world.violated("ValidReplies", "a client cannot read a reply: " + e.getMessage());

@@ -317,7 +317,9 @@ class CatalogTest {
                 "{\"id\":1,\"op\":\"place\",\"member\":1,\"placed\":[\"c\",1,\"%s\",1],\"removed\":[]}"
                         .formatted("00".repeat(32)));
         assertEquals(1, rig.machine.keys());
-        assertEquals(1, rig.machine.cacheEntries());
+        List<CacheEntry> entries = new ArrayList<>();
+        rig.machine.cacheEntries(ByteString.EMPTY, ByteString.EMPTY, entries::add);
+        assertEquals(1, entries.size());
         Reply all =
                 rig.machine.scan(
                         new KvRequest.Scan(

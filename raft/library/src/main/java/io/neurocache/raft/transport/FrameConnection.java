@@ -322,11 +322,6 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter {
         return isClosed;
     }
 
-    /** Returns whether the peer reads fast enough: few bytes are waiting for the socket. */
-    public boolean isWritable() {
-        return channel().isWritable();
-    }
-
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {

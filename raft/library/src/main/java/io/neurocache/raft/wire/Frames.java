@@ -36,14 +36,9 @@ public final class Frames {
      *
      * @param available the number of bytes from {@code offset}
      * @return the length, or {@link #INCOMPLETE} if the length itself has not arrived in full
-     * @throws WireException if the length is 0 (the frame can be skipped), or over {@link
-     *     #MAX_BYTES} (it cannot)
+     * @throws WireException if the length is 0 (the frame can be skipped), or over {@code maxBytes}
+     *     (it cannot)
      */
-    public static int payloadLength(byte[] bytes, int offset, int available) throws WireException {
-        return payloadLength(bytes, offset, available, MAX_BYTES);
-    }
-
-    /** Like the other method, with a lower limit for payloads. */
     public static int payloadLength(byte[] bytes, int offset, int available, int maxBytes)
             throws WireException {
         if (available < LENGTH_BYTES) {

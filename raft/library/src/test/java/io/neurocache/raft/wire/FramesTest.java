@@ -19,17 +19,17 @@ class FramesTest {
     void lengthIsFourBytesBigEndian() throws WireException {
         byte[] bytes = {9, 0, 0x01, 0x02, 0x03, 9};
 
-        assertEquals(0x010203, Frames.payloadLength(bytes, 1, 5));
+        assertEquals(0x010203, Frames.payloadLength(bytes, 1, 5, Frames.MAX_BYTES));
     }
 
     @Test
     void lengthIsIncompleteBelowFourBytes() throws WireException {
-        assertEquals(Frames.INCOMPLETE, Frames.payloadLength(new byte[8], 0, 3));
+        assertEquals(Frames.INCOMPLETE, Frames.payloadLength(new byte[8], 0, 3, Frames.MAX_BYTES));
     }
 
     @Test
     void acceptsFramesUpTo16MiB() throws WireException {
-        assertEquals(16 << 20, Frames.payloadLength(lengthBytes(16 << 20), 0, 4));
+        assertEquals(16 << 20, Frames.payloadLength(lengthBytes(16 << 20), 0, 4, Frames.MAX_BYTES));
     }
 
     @ParameterizedTest
@@ -37,7 +37,8 @@ class FramesTest {
     void largerFrameLosesFraming(int length) {
         WireException e =
                 assertThrows(
-                        WireException.class, () -> Frames.payloadLength(lengthBytes(length), 0, 4));
+                        WireException.class,
+                        () -> Frames.payloadLength(lengthBytes(length), 0, 4, Frames.MAX_BYTES));
 
         assertEquals(ErrorCode.TOO_LARGE, e.code());
         assertTrue(e.isFramingLost());
@@ -47,7 +48,9 @@ class FramesTest {
     @Test
     void emptyFrameIsRejectedWithoutLosingFraming() {
         WireException e =
-                assertThrows(WireException.class, () -> Frames.payloadLength(lengthBytes(0), 0, 4));
+                assertThrows(
+                        WireException.class,
+                        () -> Frames.payloadLength(lengthBytes(0), 0, 4, Frames.MAX_BYTES));
 
         assertEquals(ErrorCode.INVALID_REQUEST, e.code());
         assertFalse(e.isFramingLost());
@@ -65,7 +68,9 @@ class FramesTest {
 
         int at = 0;
         for (int length : new int[] {1, 300, 70_000}) {
-            assertEquals(length, Frames.payloadLength(sink.array(), at, sink.length() - at));
+            assertEquals(
+                    length,
+                    Frames.payloadLength(sink.array(), at, sink.length() - at, Frames.MAX_BYTES));
             at += Frames.LENGTH_BYTES + length;
         }
         assertEquals(at, sink.length());
