@@ -24,7 +24,7 @@ final class AddressLoad {
 
     private static final int MAX_CANCELLATIONS = 100;
 
-    /** When the cancellations so far are paid for, by {@link LoopPool#nanoTime}. */
+    /** When the cancellations so far are paid for, by {@link PooledCall#nanoTime}. */
     private final AtomicLong paidNanos = new AtomicLong();
 
     /** The calls of routes with {@code max-requests}. Guarded by itself. */
@@ -36,7 +36,7 @@ final class AddressLoad {
 
     private volatile boolean speaksHttp2;
 
-    /** When the last response head arrived, by {@link LoopPool#nanoTime}; at first long ago. */
+    /** When the last response head arrived, by {@link PooledCall#nanoTime}; at first long ago. */
     private volatile long respondedNanos = Long.MIN_VALUE / 2;
 
     OriginStats stats() {
@@ -81,12 +81,12 @@ final class AddressLoad {
 
     /**
      * Counts a call against a positive maximum. If that is reached, ends a call of a client that
-     * has far more, or returns false. {@link #end(FailoverCall)} must follow otherwise.
+     * has far more, or returns false. {@link #end(PooledCall)} must follow otherwise.
      */
-    boolean start(FailoverCall call, int max) {
+    boolean start(PooledCall call, int max) {
         synchronized (limited) {
             if (!start(max)) {
-                FailoverCall loser = limited.excess(call.client(), max, _ -> true);
+                PooledCall loser = limited.excess(call.client(), max, _ -> true);
                 if (loser == null) {
                     return false;
                 }
@@ -100,7 +100,7 @@ final class AddressLoad {
     }
 
     /** Counts the end of a call that was counted against a maximum. */
-    void end(FailoverCall call) {
+    void end(PooledCall call) {
         synchronized (limited) {
             limited.remove(call);
             end();

@@ -1,10 +1,10 @@
 package io.neurocache.edge.client;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.config.OriginAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,12 +16,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one event loop to one address, and the calls that wait for one. Confined to
- * the event loop.
+ * The connections of one event loop to one address, and the calls that wait for one.
  *
- * <p>An HTTP/1.1 connection serves one call at a time, an HTTP/2 connection many. Both count the
- * same: the limits are on connections that are being opened, HTTP/1.1 connections, and calls on
- * HTTP/2 connections.
+ * <p>An HTTP/1.1 connection serves one call at a time, an HTTP/2 or HTTP/3 connection many. Both
+ * count the same: the limits are on connections that are being opened for a call, HTTP/1.1
+ * connections, and calls on shared connections.
  *
  * <p>While slots are free, any client may take them. Once calls wait:
  *
@@ -51,25 +50,35 @@ final class ConnectionPool {
     /** How often to look for a slot while calls wait. */
     private static final long MAKE_ROOM_MILLIS = 20;
 
+    private static final FailedAttempt CLOSED =
+            FailedAttempt.unconnected(Kind.UNREACHABLE, "the connection pool is closed");
+
+    /** Lets the calls that waited for a connection start again, with a new one. */
+    private static final FailedAttempt RETIRED =
+            new FailedAttempt(
+                    Kind.CLOSED, "the connection accepts no more requests", false, false, true);
+
     private record Waiter(Budget.Account place, Future<?> deadline) {}
 
-    private final LoopPool pool;
-    private final OriginAddress address;
-    private final boolean http2;
-    private final AddressLoad load;
+    private final ConnectionPools pools;
+    private final EventLoop loop;
+    private final Connector connector;
 
     /** Most recently used first, so that the others reach their idle timeout. */
     private final Deque<OriginConnection> idle = new ArrayDeque<>();
 
-    /** The HTTP/2 connections, the newest first. */
-    private final Deque<Http2OriginConnection> shared = new ArrayDeque<>(2);
+    /** The newest first. */
+    private final Deque<SharedConnection> shared = new ArrayDeque<>(2);
 
     private final Slots slots = new Slots();
     private final Budget queuePlaces;
-    private final Map<FailoverCall, Waiter> waiting = new LinkedHashMap<>();
+    private final Map<PooledCall, Waiter> waiting = new LinkedHashMap<>();
     private final Budget streamPlaces = new Budget(MAX_STREAMS);
-    private final Map<FailoverCall, Budget.Account> streams = new HashMap<>();
-    private final Map<FailoverCall, ConnectAttempt> openings = new HashMap<>();
+    private final Map<PooledCall, Budget.Account> streams = new HashMap<>();
+    private final Map<PooledCall, ConnectAttempt> openings = new HashMap<>();
+
+    /** The attempt of {@link #connect}. */
+    private @Nullable ConnectAttempt ahead;
 
     /** The number that {@code maxConnections} limits, without {@link #streams}. */
     private int open;
@@ -77,101 +86,94 @@ final class ConnectionPool {
     private boolean isMakingRoom;
     private boolean closed;
 
-    /**
-     * Creates an empty pool.
-     *
-     * @param http2 whether to offer HTTP/2 in TLS, or to use it without TLS
-     */
-    ConnectionPool(LoopPool pool, OriginAddress address, boolean http2) {
-        this.pool = pool;
-        this.address = address;
-        this.http2 = http2;
-        this.load = pool.balancer().load(address);
-        this.queuePlaces = new Budget(pool.options().pooling().maxWaiting());
+    ConnectionPool(ConnectionPools pools, EventLoop loop, Connector connector) {
+        this.pools = pools;
+        this.loop = loop;
+        this.connector = connector;
+        this.queuePlaces = new Budget(pools.pooling.maxWaiting());
     }
 
-    boolean http2() {
-        return http2;
+    EventLoop loop() {
+        return loop;
     }
 
-    OriginAddress address() {
-        return address;
+    Connector connector() {
+        return connector;
+    }
+
+    HostResolver names() {
+        return pools.names;
     }
 
     OriginOptions.Limits limits() {
-        return pool.options().limits();
+        return pools.limits;
     }
 
     PoolCounters counters() {
-        return pool.counters();
-    }
-
-    BufferBudget readAhead() {
-        return pool.shared().readAhead();
+        return pools.counters;
     }
 
     boolean keepsConnections() {
-        return pool.options().pooling().maxIdle() > 0;
+        return pools.pooling.maxIdle() > 0;
     }
 
     long maxAgeNanos() {
-        return pool.options().pooling().maxAge().toNanos();
+        return pools.pooling.maxAge().toNanos();
     }
 
     long usualIdleNanos() {
-        return pool.options().pooling().idleTimeout().toNanos();
+        return pools.pooling.idleTimeout().toNanos();
     }
 
     long pingNanos() {
-        return pool.options().health().pingAfter().toNanos();
+        return pools.pingAfter.toNanos();
     }
 
     /** Provides a connection for a call, now or later, or fails the call. */
-    void acquire(FailoverCall failoverCall, boolean fresh) {
+    void acquire(PooledCall call, boolean fresh) {
         if (closed) {
-            failoverCall.attemptFailed(
-                    FailedAttempt.unconnected(Kind.UNREACHABLE, "the connection pool is closed"));
+            call.attemptFailed(CLOSED);
             return;
         }
-        OriginConnection kept = fresh ? null : pollUsable(failoverCall.reservation());
-        if (kept == null && !fresh && failoverCall.reservation() != null) {
+        OriginConnection kept = fresh ? null : pollUsable(call.reservation());
+        if (kept == null && !fresh && call.reservation() != null) {
             kept = pollUsable(null);
         }
         if (kept != null) {
-            reuse(kept, failoverCall);
+            reuse(kept, call);
         } else if (hasCapacity()) {
-            start(failoverCall);
+            start(call);
         } else {
-            await(failoverCall);
+            await(call);
         }
     }
 
-    private void reuse(OriginConnection kept, FailoverCall failoverCall) {
-        slots.add(failoverCall);
-        failoverCall.connected(kept);
+    private void reuse(OriginConnection kept, PooledCall call) {
+        slots.add(call);
+        call.connected(kept);
     }
 
-    /** Sends a call on an HTTP/2 connection, or opens a connection for it. */
-    private void start(FailoverCall failoverCall) {
+    /** Sends a call on a shared connection, or opens a connection for it. */
+    private void start(PooledCall call) {
         open++;
-        slots.add(failoverCall);
-        Http2OriginConnection connection = sharedConnection();
+        slots.add(call);
+        SharedConnection connection = sharedConnection();
         if (connection == null) {
-            ConnectAttempt connectAttempt = new ConnectAttempt(pool, this, failoverCall);
-            openings.put(failoverCall, connectAttempt);
-            connectAttempt.start();
+            ConnectAttempt attempt = connector.attempt(this, call, call.connectNanos());
+            openings.put(call, attempt);
+            attempt.start();
         } else {
-            failoverCall.connected(connection.newStream(failoverCall));
+            call.connected(connection.newStream(call));
         }
     }
 
     /**
-     * Returns an HTTP/2 connection for another call. One that is too old still serves calls while
+     * Returns a shared connection for another call. One that is too old still serves calls while
      * its successor is being opened.
      */
-    private @Nullable Http2OriginConnection sharedConnection() {
+    private @Nullable SharedConnection sharedConnection() {
         long maxAgeNanos = openings.isEmpty() ? maxAgeNanos() : 2 * maxAgeNanos();
-        for (Http2OriginConnection each : shared) {
+        for (SharedConnection each : shared) {
             if (each.hasRoom(maxAgeNanos)) {
                 return each;
             }
@@ -179,44 +181,83 @@ final class ConnectionPool {
         return null;
     }
 
+    /** Returns the newest shared connection that accepts calls, now or when others have ended. */
+    @Nullable SharedConnection accepting() {
+        SharedConnection newest = shared.peekFirst();
+        return newest == null || newest.isDraining() ? null : newest;
+    }
+
+    /** Returns whether a connection accepts calls, or {@link #connect} is opening one. */
+    boolean isServed() {
+        return ahead != null || accepting() != null;
+    }
+
+    /** Opens a connection for all calls, which wait for it in the queue. */
+    void connect(long timeoutNanos) {
+        if (!closed && !isServed()) {
+            ahead = connector.attempt(this, null, timeoutNanos);
+            // A separate task: it may fail at once, and no call is waiting yet.
+            loop.execute(ahead::start);
+        }
+    }
+
+    /** Returns the number of shared connections, including that of {@link #connect}. */
+    int connections() {
+        return shared.size() + (ahead == null ? 0 : 1);
+    }
+
+    /** Closes the accepting connection if no call needs it. Returns whether it did. */
+    boolean closeIdle() {
+        SharedConnection connection = accepting();
+        if (connection == null || open > 0 || !streams.isEmpty() || !waiting.isEmpty()) {
+            return false;
+        }
+        connection.retire();
+        return true;
+    }
+
+    boolean isQueueFull() {
+        return queuePlaces.available() == 0;
+    }
+
     /** Removes a call that waits for a connection. */
-    void abandon(FailoverCall failoverCall) {
-        ConnectAttempt connectAttempt = openings.remove(failoverCall);
-        if (connectAttempt != null) {
-            connectAttempt.cancel();
+    void abandon(PooledCall call) {
+        ConnectAttempt attempt = openings.remove(call);
+        if (attempt != null) {
+            attempt.cancel();
             left();
             return;
         }
-        stopWaiting(failoverCall);
+        stopWaiting(call);
     }
 
     /** Takes a call from its client's share, however its attempt has ended. */
-    void ended(FailoverCall failoverCall) {
-        slots.remove(failoverCall);
-        Budget.Account place = streams.remove(failoverCall);
+    void ended(PooledCall call) {
+        slots.remove(call);
+        Budget.Account place = streams.remove(call);
         if (place != null) {
             place.close();
         }
-        pool.removeIfUnused(this);
+        pools.removeIfUnused(this);
     }
 
     /** Returns a connection to the pool, for the next call. */
-    void release(OriginConnection originConnection) {
-        if (closed || !originConnection.isUsable() || !keepsConnections()) {
-            originConnection.close();
+    void release(OriginConnection connection) {
+        if (closed || !connection.isUsable() || !keepsConnections()) {
+            connection.close();
             return;
         }
-        FailoverCall next = nextWaiting();
+        PooledCall next = nextWaiting();
         if (next != null
-                && (originConnection.isReservedFor(null)
-                        || originConnection.isReservedFor(next.reservation()))) {
+                && (connection.isReservedFor(null)
+                        || connection.isReservedFor(next.reservation()))) {
             stopWaiting(next);
-            reuse(originConnection, next);
+            reuse(connection, next);
             return;
         }
-        idle.addFirst(originConnection);
-        originConnection.closeAfterIdle();
-        if (idle.size() > pool.options().pooling().maxIdle()) {
+        idle.addFirst(connection);
+        connection.closeAfterIdle();
+        if (idle.size() > pools.pooling.maxIdle()) {
             idle.getLast().close();
         }
         serveWaiting();
@@ -227,38 +268,37 @@ final class ConnectionPool {
      *
      * @param wasStream whether {@link #startStream} was called for it
      */
-    void closed(OriginConnection originConnection, boolean wasStream) {
-        idle.remove(originConnection);
+    void closed(OriginConnection connection, boolean wasStream) {
+        idle.remove(connection);
         requestEnded(wasStream);
     }
 
     /** Removes a closed connection. */
-    void closed(Http2OriginConnection connection) {
+    void closed(SharedConnection connection) {
         shared.remove(connection);
-        pool.removeIfUnused(this);
+        serveWaiting();
     }
 
     /**
-     * Frees the slot of a call on an HTTP/2 connection.
+     * Frees the slot of a call that has ended.
      *
      * @param wasStream whether {@link #startStream} was called for it
      */
     void requestEnded(boolean wasStream) {
-        if (!wasStream) {
-            left();
-        }
+        open -= wasStream ? 0 : 1;
+        serveWaiting();
     }
 
     /**
      * Frees the slot of a call that will last long, so that other calls do not wait for it. If
      * there are too many such calls, the oldest of the client that has most fails.
      */
-    void startStream(FailoverCall failoverCall) {
-        slots.remove(failoverCall);
-        Budget.Account place = streamPlaces.open(failoverCall.client(), failoverCall::revoke);
-        streams.put(failoverCall, place);
+    void startStream(PooledCall call) {
+        slots.remove(call);
+        Budget.Account place = streamPlaces.open(call.client(), call::revoke);
+        streams.put(call, place);
         if (!place.charge(1)) {
-            failoverCall.revokeLater();
+            call.revokeLater();
         }
         left();
     }
@@ -266,45 +306,51 @@ final class ConnectionPool {
     /** Closes the pool and all idle connections. Connections in use close after their call. */
     void close() {
         closed = true;
-        for (OriginConnection originConnection = idle.peek();
-                originConnection != null;
-                originConnection = idle.peek()) {
-            originConnection.close();
+        if (ahead != null) {
+            ahead.cancel();
+            ahead = null;
         }
-        List.copyOf(shared).forEach(Http2OriginConnection::retire);
-        failWaiting("the connection pool is closed");
+        for (OriginConnection connection = idle.peek();
+                connection != null;
+                connection = idle.peek()) {
+            connection.close();
+        }
+        List.copyOf(shared).forEach(SharedConnection::retire);
+        failWaiting(CLOSED);
     }
 
-    private void failWaiting(String detail) {
-        List<FailoverCall> failing = List.copyOf(waiting.keySet());
+    private void failWaiting(FailedAttempt failure) {
+        List<PooledCall> failing = List.copyOf(waiting.keySet());
         failing.forEach(this::stopWaiting);
-        for (FailoverCall call : failing) {
-            call.attemptFailed(FailedAttempt.unconnected(Kind.UNREACHABLE, detail));
-        }
+        failing.forEach(call -> call.attemptFailed(failure));
     }
 
     boolean isUnused() {
-        return open == 0 && streams.isEmpty() && waiting.isEmpty() && shared.isEmpty();
+        return open == 0 && streams.isEmpty() && waiting.isEmpty() && connections() == 0;
     }
 
-    void opened(FailoverCall failoverCall, OriginConnection originConnection) {
-        openings.remove(failoverCall);
+    void opened(PooledCall call, OriginConnection connection) {
+        openings.remove(call);
         counters().connects.increment();
-        if (http2) {
-            load.setSpeaksHttp2(false);
-        }
-        failoverCall.connected(originConnection);
+        call.connected(connection);
         serveWaiting();
     }
 
-    /** Serves the call and those for which a connection is being opened with the same one. */
-    void opened(FailoverCall failoverCall, Http2OriginConnection connection) {
-        openings.remove(failoverCall);
+    /**
+     * Serves a call, and those for which a connection is being opened, with the same one.
+     *
+     * @param call null after {@link #connect}
+     */
+    void opened(@Nullable PooledCall call, SharedConnection connection) {
         counters().connects.increment();
-        load.setSpeaksHttp2(true);
         shared.addFirst(connection);
-        failoverCall.connected(connection.newStream(failoverCall));
-        for (FailoverCall other : List.copyOf(openings.keySet())) {
+        if (call == null) {
+            ahead = null;
+        } else {
+            openings.remove(call);
+            call.connected(connection.newStream(call));
+        }
+        for (PooledCall other : List.copyOf(openings.keySet())) {
             ConnectAttempt attempt =
                     connection.hasRoom(maxAgeNanos()) ? openings.remove(other) : null;
             if (attempt != null) {
@@ -318,14 +364,21 @@ final class ConnectionPool {
         serveWaiting();
     }
 
-    void openFailed(FailoverCall failoverCall, String detail) {
-        openings.remove(failoverCall);
-        if (http2 && load.speaksHttp2() && shared.isEmpty()) {
+    void openFailed(@Nullable PooledCall call, FailedAttempt failure) {
+        counters().failedConnects.increment();
+        if (call == null) {
+            ahead = null;
+            failWaiting(failure);
+            pools.removeIfUnused(this);
+            return;
+        }
+        openings.remove(call);
+        if (connector.isMultiplexed() && shared.isEmpty()) {
             // They wait for this connection.
-            failWaiting(detail);
+            failWaiting(failure);
         }
         left();
-        failoverCall.attemptFailed(FailedAttempt.unconnected(Kind.UNREACHABLE, detail));
+        call.attemptFailed(failure);
     }
 
     private @Nullable OriginConnection pollUsable(@Nullable Object reservation) {
@@ -352,44 +405,38 @@ final class ConnectionPool {
 
     /**
      * Returns whether another call can be started, after closing an idle connection if the limit is
-     * reached. If the address speaks HTTP/2, one connection is opened at a time, for many calls.
+     * reached. A shared connection is opened only when no other one is being opened.
      */
     private boolean hasCapacity() {
-        int max = pool.options().pooling().maxConnections();
+        int max = pools.pooling.maxConnections();
         if (open >= max && !idle.isEmpty()) {
             idle.getLast().close();
         }
-        return open < max
-                && (!http2
-                        || openings.isEmpty()
-                        || !load.speaksHttp2()
-                        || sharedConnection() != null);
+        boolean mayOpen =
+                !connector.hasOneConnection() && (openings.isEmpty() || !connector.isMultiplexed());
+        return open < max && (mayOpen || sharedConnection() != null);
     }
 
-    private void await(FailoverCall failoverCall) {
-        OriginOptions.Pooling pooling = pool.options().pooling();
-        Runnable full =
-                () -> reject(failoverCall, "all connections are in use and the queue is full");
+    private void await(PooledCall call) {
+        OriginOptions.Pooling pooling = pools.pooling;
+        Runnable full = () -> reject(call, "all connections are in use and the queue is full");
         long millis = pooling.waitTimeout().toMillis();
-        Runnable late =
-                () -> reject(failoverCall, "no connection became free within " + millis + " ms");
-        Budget.Account place = queuePlaces.open(failoverCall.client(), full);
-        waiting.put(
-                failoverCall,
-                new Waiter(place, pool.loop().schedule(late, millis, TimeUnit.MILLISECONDS)));
+        Runnable late = () -> reject(call, "no connection became free within " + millis + " ms");
+        Budget.Account place = queuePlaces.open(call.client(), full);
+        waiting.put(call, new Waiter(place, loop.schedule(late, millis, TimeUnit.MILLISECONDS)));
         if (!place.charge(1)) {
             full.run();
         }
         makeRoomLater();
     }
 
-    private void reject(FailoverCall failoverCall, String detail) {
-        stopWaiting(failoverCall);
-        failoverCall.attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
+    private void reject(PooledCall call, String detail) {
+        stopWaiting(call);
+        call.attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
     }
 
-    private void stopWaiting(FailoverCall failoverCall) {
-        Waiter waiter = waiting.remove(failoverCall);
+    private void stopWaiting(PooledCall call) {
+        Waiter waiter = waiting.remove(call);
         if (waiter != null) {
             waiter.place.close();
             waiter.deadline.cancel(false);
@@ -399,15 +446,15 @@ final class ConnectionPool {
     private void makeRoomLater() {
         if (!isMakingRoom && !waiting.isEmpty()) {
             isMakingRoom = true;
-            var _ = pool.loop().schedule(this::makeRoom, MAKE_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::makeRoom, MAKE_ROOM_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Runs as a task of its own, so that no call is in the middle of a step when it loses. */
     private void makeRoom() {
         isMakingRoom = false;
-        int max = pool.options().pooling().maxConnections();
-        FailoverCall next = nextWaiting();
+        int max = pools.pooling.maxConnections();
+        PooledCall next = nextWaiting();
         while (next != null && open >= max && freeSlotFor(next.client(), max)) {
             next = nextWaiting();
         }
@@ -415,7 +462,7 @@ final class ConnectionPool {
     }
 
     private boolean freeSlotFor(Object client, int max) {
-        FailoverCall loser = slots.excess(client, max, call -> call.hasLasted(MIN_HOLD_NANOS));
+        PooledCall loser = slots.excess(client, max, call -> call.hasLasted(MIN_HOLD_NANOS));
         if (loser != null) {
             if (loser.mayBeShared()) {
                 loser.startStream();
@@ -424,7 +471,7 @@ final class ConnectionPool {
             }
             return true;
         }
-        FailoverCall slow =
+        PooledCall slow =
                 slots.heldBy(client) < Slots.few(max)
                         ? slots.oldest(call -> isSlowFor(client, call))
                         : null;
@@ -438,7 +485,7 @@ final class ConnectionPool {
      * Returns whether a call is slow for other reasons than the origin's work, and is another
      * client's.
      */
-    private boolean isSlowFor(Object client, FailoverCall call) {
+    private boolean isSlowFor(Object client, PooledCall call) {
         return !call.client().equals(client)
                 && (call.isHeldUpByClient()
                         || (call.hasResponse() && call.hasLasted(MIN_HOLD_NANOS)));
@@ -450,22 +497,26 @@ final class ConnectionPool {
         serveWaiting();
     }
 
-    private void serveWaiting() {
+    /** Starts as many waiting calls as can be served now. */
+    void serveWaiting() {
         while (!closed && !waiting.isEmpty() && hasCapacity()) {
-            FailoverCall next = nextWaiting();
+            PooledCall next = nextWaiting();
             if (next != null) {
                 stopWaiting(next);
                 start(next);
             }
         }
-        pool.removeIfUnused(this);
+        if (!closed && connector.hasOneConnection() && !isServed()) {
+            failWaiting(RETIRED);
+        }
+        pools.removeIfUnused(this);
     }
 
     /** Returns the oldest waiting call of the clients that hold fewest slots, or null. */
-    private @Nullable FailoverCall nextWaiting() {
-        FailoverCall next = null;
+    private @Nullable PooledCall nextWaiting() {
+        PooledCall next = null;
         int fewest = Integer.MAX_VALUE;
-        for (FailoverCall call : waiting.keySet()) {
+        for (PooledCall call : waiting.keySet()) {
             int held = slots.heldBy(call.client());
             if (held < fewest) {
                 next = call;

@@ -36,14 +36,17 @@ final class HealthProbes {
 
     private final EventLoop loop;
     private final OriginPool pool;
-    private final HealthTracker tracker;
+    private final HealthTracker<OriginAddress> tracker;
     private final OriginOptions.Health rules;
     private final ConcurrentMap<OriginAddress, Use> uses = new ConcurrentHashMap<>();
     private final ConcurrentMap<OriginAddress, Probe> running = new ConcurrentHashMap<>();
     private @Nullable Future<?> timer;
 
     HealthProbes(
-            EventLoop loop, OriginPool pool, OriginOptions.Health rules, HealthTracker tracker) {
+            EventLoop loop,
+            OriginPool pool,
+            OriginOptions.Health rules,
+            HealthTracker<OriginAddress> tracker) {
         this.loop = loop;
         this.pool = pool;
         this.rules = rules;

@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
 import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
@@ -30,22 +29,9 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * An HTTP/2 connection to an origin, which many requests share. Confined to the event loop.
- *
- * <pre>
- *   from      to        cause
- *   OPEN      DRAINING  GOAWAY, a refused stream, many resets, or the pool is closed
- *   OPEN      CLOSED    no request within the idle time
- *   DRAINING  CLOSED    the last request has ended
- *   any       CLOSED    the transport or the protocol failed, or the origin is unresponsive
- * </pre>
- */
-final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(Http2OriginConnection.class);
+/** An HTTP/2 connection to an origin. */
+final class Http2OriginConnection extends SharedConnection {
 
     /** The maximum number of concurrent requests, if the origin does not allow fewer. */
     private static final int MAX_REQUESTS = 100;
@@ -67,7 +53,7 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     /** Frames such as SETTINGS and PING that an origin may send without any for a request. */
     private static final int MAX_CONTROL_FRAMES = 1000;
 
-    private static final String CLOSED_BY_ORIGIN = "the origin closed the connection";
+    static final String CLOSED_BY_ORIGIN = "the origin closed the connection";
 
     /**
      * The number of reset requests after which the connection accepts no more. Origins close
@@ -76,35 +62,36 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
      */
     private static final int MAX_RESETS = 50;
 
-    private final ConnectionPool owner;
     private final Channel channel;
     private final Http2FrameCodec codec;
-    private final SilenceTimer silence;
-    private final Received received = new Received();
-    private final long madeNanos;
+    private final boolean tls;
+    private final BufferBudget readAhead;
 
-    private int requests;
+    private final Received received = new Received();
+
     private int maxRequests = MAX_REQUESTS;
     private int controlFrames;
-    private int resets;
-    private boolean isReused;
-    private boolean isFlushPlanned;
-    private boolean awaitsPing;
-    private boolean draining;
-    private boolean closed;
-    private boolean isViolated;
-    private String closeReason = CLOSED_BY_ORIGIN;
 
-    private Http2OriginConnection(ConnectionPool owner, Channel channel, Http2FrameCodec codec) {
-        this.owner = owner;
+    private boolean isFlushPlanned;
+
+    private boolean isViolated;
+
+    private Http2OriginConnection(
+            ConnectionPool owner,
+            Channel channel,
+            Http2FrameCodec codec,
+            boolean tls,
+            BufferBudget readAhead) {
+        super(owner, MAX_RESETS);
         this.channel = channel;
         this.codec = codec;
-        this.madeNanos = channel.eventLoop().ticker().nanoTime();
-        this.silence = new SilenceTimer(channel.eventLoop(), this::silent);
+        this.tls = tls;
+        this.readAhead = readAhead;
     }
 
     /** Adds the handlers of a connection to the end of a pipeline. */
-    static Http2OriginConnection addTo(Channel channel, ConnectionPool owner) {
+    static Http2OriginConnection addTo(
+            Channel channel, ConnectionPool owner, boolean tls, BufferBudget readAhead) {
         Http2FrameCodec codec =
                 new CodecBuilder()
                         .initialSettings(
@@ -114,7 +101,8 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
                                         .initialWindowSize(MIN_WINDOW_BYTES))
                         .flushPreface(false)
                         .build();
-        Http2OriginConnection connection = new Http2OriginConnection(owner, channel, codec);
+        Http2OriginConnection connection =
+                new Http2OriginConnection(owner, channel, codec, tls, readAhead);
         channel.pipeline()
                 .addLast(
                         connection.received,
@@ -137,59 +125,36 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    ConnectionPool owner() {
-        return owner;
-    }
-
-    EventLoop loop() {
-        return channel.eventLoop();
-    }
-
-    /** Returns whether it has served another request than the current one. */
-    boolean isReused() {
-        return isReused;
-    }
-
-    /** Returns why the connection closed. */
-    String closeReason() {
-        return closeReason;
-    }
-
     /** Returns whether it closed because the origin violated the protocol. */
     boolean isViolated() {
         return isViolated;
     }
 
-    /** Returns whether it can take another request and is not older than this. */
-    boolean hasRoom(long maxAgeNanos) {
-        return !draining
-                && requests < maxRequests
-                && channel.eventLoop().ticker().nanoTime() - madeNanos < maxAgeNanos
-                && (requests > 0 || ConnectionPool.isEstablished(channel));
+    boolean isTls() {
+        return tls;
     }
 
-    /** Returns a stream for a call, which begins it. */
-    Http2OriginStream newStream(FailoverCall call) {
-        requests++;
-        if (requests == 1) {
-            silence.start(owner.pingNanos());
-        }
+    @Override
+    boolean mayOpenStream() {
+        return streams.size() < maxRequests
+                && (!streams.isEmpty() || ConnectionPool.isEstablished(channel));
+    }
+
+    @Override
+    SharedStream createStream(PooledCall call) {
         return new Http2OriginStream(this, call);
     }
 
     /** Opens the channel of a stream. */
-    void open(Http2OriginStream stream) {
-        new Http2StreamChannelBootstrap(channel)
-                .handler(stream)
-                .open()
-                .addListener((Future<Http2StreamChannel> done) -> stream.opened(done));
+    Future<Http2StreamChannel> open(Http2OriginStream stream) {
+        return new Http2StreamChannelBootstrap(channel).handler(stream).open();
     }
 
     /** Flushes the frames of all requests at the end of this event loop iteration, in one write. */
     void flushLater() {
         if (!isFlushPlanned) {
             isFlushPlanned = true;
-            loop().execute(this::flush);
+            owner.loop().execute(this::flush);
         }
     }
 
@@ -201,19 +166,17 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     /**
      * Doubles the flow-control window of a response that is read as fast as it arrives.
      *
-     * @return the bytes that were reserved for it in {@link ConnectionPool#readAhead}; 0 if the
-     *     window stays as it is
+     * @return the bytes that were reserved for it in the budget for reading ahead; 0 if the window
+     *     stays as it is
      */
     int widen(Http2FrameStream stream, int windowBytes) {
-        Http2Connection streams = codec.connection();
-        Http2Stream open = streams.stream(stream.id());
-        if (open == null
-                || windowBytes >= MAX_WINDOW_BYTES
-                || !owner.readAhead().reserve(windowBytes)) {
+        Http2Connection state = codec.connection();
+        Http2Stream open = state.stream(stream.id());
+        if (open == null || windowBytes >= MAX_WINDOW_BYTES || !readAhead.reserve(windowBytes)) {
             return 0;
         }
         try {
-            streams.local().flowController().incrementWindowSize(open, windowBytes);
+            state.local().flowController().incrementWindowSize(open, windowBytes);
         } catch (Http2Exception e) {
             throw new IllegalStateException("the window must be valid", e);
         }
@@ -221,57 +184,22 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Called when a request has ended.
-     *
-     * @param wasLong whether {@link ConnectionPool#startStream} was called for it
+     * Bypasses the codec, which would wait until the origin has read everything. It may never do
+     * that.
      */
-    void ended(boolean wasLong) {
-        requests--;
-        isReused = true;
-        if (requests == 0 && !closed) {
-            if (draining) {
-                close("it accepts no more requests");
-            } else {
-                silence.start(owner.keepsConnections() ? owner.usualIdleNanos() : 0);
-            }
-        }
-        owner.requestEnded(wasLong);
+    @Override
+    void shutDown(String reason) {
+        var _ = channel.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
+        var _ = channel.pipeline().context(received).close();
     }
 
-    /** Accepts no more requests, and closes when the current ones have ended. */
-    void retire() {
-        draining = true;
-        if (requests == 0) {
-            close("it accepts no more requests");
-        }
-    }
-
-    /**
-     * Closes the connection, whose requests fail with this reason. The codec would wait until the
-     * origin has read everything, which it may never do.
-     */
-    private void close(String reason) {
-        if (!closed) {
-            LOG.debug("closing the connection to {}: {}", owner.address(), reason);
-            closed = true;
-            draining = true;
-            closeReason = reason;
-            silence.stop();
-            owner.closed(this);
-            var _ = channel.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
-            var _ = channel.pipeline().context(received).close();
-        }
-    }
-
-    private void silent(long silentNanos) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
-        if (requests == 0) {
-            close("there was no request for " + millis + " ms");
-        } else if (awaitsPing) {
-            close("the origin sent nothing for " + millis + " ms, not even an answer to PING");
-        } else {
-            awaitsPing = true;
+    @Override
+    void probe(long silentNanos) {
+        if (silentPeriods == 1) {
             var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(0));
+        } else {
+            long millis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
+            close("the origin sent nothing for " + millis + " ms, not even an answer to PING");
         }
     }
 
@@ -291,10 +219,9 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Called when a request was reset. */
-    void wasReset() {
-        resets++;
-        draining = draining || resets >= MAX_RESETS;
+    /** Releases what {@link #widen} has reserved. */
+    void release(int bytes) {
+        readAhead.release(bytes);
     }
 
     /** Called when a frame of a response has arrived. */
@@ -329,8 +256,7 @@ final class Http2OriginConnection extends ChannelInboundHandlerAdapter {
     private final class Received extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            awaitsPing = false;
-            silence.progressed();
+            received();
             ctx.fireChannelRead(message);
         }
     }

@@ -1,8 +1,9 @@
 package io.neurocache.edge.client;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
@@ -20,124 +21,62 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request on a stream of an HTTP/2 connection to an origin, as the handler of the stream's
- * channel. Confined to the event loop.
- *
- * <p>{@link StreamResponse} has the state of the response. The stream is over for its call when the
- * response is complete, whether or not the request is. The rest of the request is then not sent.
- */
-final class Http2OriginStream extends ChannelInboundHandlerAdapter
-        implements OriginExchange, StreamResponse.Receiver {
+/** A request on a stream of an HTTP/2 connection to an origin. */
+final class Http2OriginStream extends SharedStream {
     private final Http2OriginConnection connection;
-    private final FailoverCall call;
-    private final StreamResponse response;
-    private final SilenceTimer silence;
 
-    private @Nullable Http2StreamChannel channel;
+    /** Null until the head is written. */
     private @Nullable RequestBodyWriter body;
-
-    /** That of the response; {@code None} before its head. */
-    private ResponseFraming framing = new ResponseFraming.None();
 
     private int windowBytes = Http2OriginConnection.MIN_WINDOW_BYTES;
 
     /** How much was read since the window last changed, or the call was paused. */
     private int readBytes;
 
-    private boolean headFlushed;
-    private boolean responseStarted;
     private boolean writeBroken;
-
-    /** Whether the pool counts this request as a long one. */
-    private boolean isLong;
 
     /** Whether the origin has closed the stream, so that it must not be reset. */
     private boolean closedByOrigin;
 
-    private boolean over;
-
-    Http2OriginStream(Http2OriginConnection connection, FailoverCall call) {
+    Http2OriginStream(Http2OriginConnection connection, PooledCall call) {
+        super(connection, HttpVersion.HTTP_2, call);
         this.connection = connection;
-        this.call = call;
-        this.response =
-                new StreamResponse(
-                        HttpVersion.HTTP_2,
-                        call.head().method(),
-                        connection.owner().limits(),
-                        this);
-        this.silence = new SilenceTimer(connection.loop(), this::silent);
     }
 
     @Override
-    public void begin(FailoverCall begun) {
-        silence.start(begun.silenceNanos());
-        if (begun.head().isGrpc()) {
-            // Both sides may be silent between the messages of a call.
-            startStream();
-        }
-        connection.open(this);
+    Future<? extends Channel> open() {
+        return connection.open(this);
     }
 
-    /** Called with the channel of the stream, or with a failure. */
-    void opened(Future<Http2StreamChannel> opening) {
-        if (!opening.isSuccess()) {
-            refused("cannot open a stream: " + OriginFailure.reason(opening.cause()));
-            return;
-        }
-        Http2StreamChannel stream = opening.getNow();
-        if (over) {
-            var _ = stream.close();
-            return;
-        }
-        channel = stream;
-        if (call.isPaused()) {
-            stream.config().setAutoRead(false);
-        }
-        RequestHead head = call.addressedHead();
+    @Override
+    ChannelFuture writeHead(Channel stream, RequestHead head) {
         long length = call.bodyLength();
         body = RequestBodyWriter.ofHttp2(stream, length);
-        boolean tls = connection.owner().address().tls();
         Http2Headers section =
                 RequestSection.add(
-                        new DefaultHttp2Headers(false), head, tls, head.authority(), length);
-        stream.write(new DefaultHttp2HeadersFrame(section, length == 0))
-                .addListener(this::headWritten);
+                        new DefaultHttp2Headers(false), head, connection.isTls(), length);
+        ChannelFuture written = stream.write(new DefaultHttp2HeadersFrame(section, length == 0));
         connection.flushLater();
-    }
-
-    private void headWritten(Future<? super Void> done) {
-        if (over) {
-            return;
-        }
-        if (!done.isSuccess()) {
-            refused("cannot send the request: " + OriginFailure.reason(done.cause()));
-            return;
-        }
-        headFlushed = true;
-        silence.progressed();
-        call.sending();
+        return written;
     }
 
     @Override
-    public void startStream() {
-        if (!isLong) {
-            isLong = true;
-            connection.owner().startStream(call);
-        }
+    boolean isRequestComplete() {
+        return body != null && body.isComplete();
+    }
+
+    @Override
+    boolean waitsForCaller() {
+        return headFlushed && !writeBroken && body != null && body.waitsForCaller();
     }
 
     @Override
     public void setReading(boolean reading) {
-        silence.progressed();
         readBytes = 0;
-        if (channel != null) {
-            channel.config().setAutoRead(reading);
-        }
+        super.setReading(reading);
     }
 
     @Override
@@ -179,8 +118,6 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
         }
     }
 
-    // ---- Frames of the response.
-
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object frame) {
         responseStarted = true;
@@ -202,49 +139,6 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
             default -> ReferenceCountUtil.release(frame);
         }
     }
-
-    @Override
-    public void interim(ResponseHead head) {
-        silence.progressed();
-        call.interim(head);
-    }
-
-    @Override
-    public void head(ResponseHead head, long bodyLength) {
-        framing =
-                bodyLength < 0
-                        ? new ResponseFraming.Chunked()
-                        : new ResponseFraming.Length(bodyLength);
-        silence.progressed();
-        if (ResponseFraming.isEventStream(head)) {
-            startStream();
-        }
-        call.responseHead(head, bodyLength);
-    }
-
-    @Override
-    public void data(ByteBuf data) {
-        silence.progressed();
-        readBytes += data.readableBytes();
-        if (readBytes >= windowBytes && channel != null) {
-            readBytes = 0;
-            windowBytes += connection.widen(channel.stream(), windowBytes);
-        }
-        call.data(data);
-    }
-
-    @Override
-    public void complete(Fields trailers) {
-        finish(body == null || !body.isComplete());
-        call.ended(trailers);
-    }
-
-    @Override
-    public void invalid(Kind kind, String reason) {
-        fail(kind, reason);
-    }
-
-    // ---- The end of the stream.
 
     /**
      * Handles RST_STREAM, which overtakes frames that wait because the call is paused, and GOAWAY
@@ -275,15 +169,6 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        if (connection.isViolated()) {
-            fail(Kind.MALFORMED, connection.closeReason());
-        } else {
-            broken(connection.closeReason());
-        }
-    }
-
-    @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof Http2Exception) {
             fail(
@@ -294,75 +179,41 @@ final class Http2OriginStream extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Ends the request because its stream or connection failed. */
-    private void broken(String reason) {
-        fail(response.awaitsHead() ? Kind.CLOSED : Kind.TRUNCATED, reason);
-    }
-
-    /** The origin has not processed the request, so that it may be sent again. */
-    private void refused(String reason) {
-        if (!over) {
-            connection.retire();
-            finish(true);
-            call.attemptFailed(new FailedAttempt(Kind.CLOSED, reason, false, false, true));
+    @Override
+    public void data(ByteBuf data) {
+        readBytes += data.readableBytes();
+        if (readBytes >= windowBytes && channel instanceof Http2StreamChannel stream) {
+            readBytes = 0;
+            windowBytes += connection.widen(stream.stream(), windowBytes);
         }
+        super.data(data);
     }
 
-    private void fail(Kind kind, String reason) {
-        if (!over) {
-            FailedAttempt failedAttempt =
-                    new FailedAttempt(
-                            kind, reason, headFlushed, responseStarted, connection.isReused());
-            finish(true);
-            call.attemptFailed(failedAttempt);
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        String reason =
+                Objects.requireNonNullElse(
+                        connection.closeReason(), Http2OriginConnection.CLOSED_BY_ORIGIN);
+        if (connection.isViolated()) {
+            fail(Kind.MALFORMED, reason);
+        } else {
+            broken(reason);
         }
     }
 
     @Override
-    public void close() {
-        if (!over) {
-            finish(true);
-        }
-    }
-
-    /**
-     * Ends the stream.
-     *
-     * @param reset whether the request or the response is not complete
-     */
-    private void finish(boolean reset) {
-        over = true;
-        response.stop();
-        silence.stop();
-        Http2StreamChannel open = channel;
-        if (open != null && open.isActive()) {
-            if (reset && !closedByOrigin) {
-                // close() alone sends none if the end of the request waits for flow control.
-                connection.wasReset();
-                var _ = open.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL));
-                var _ = open.close();
-            } else {
-                // The channel closes itself once it has no unread frames.
-                open.config().setAutoRead(true);
-            }
-        }
-        connection
-                .owner()
-                .readAhead()
-                .release(windowBytes - Http2OriginConnection.MIN_WINDOW_BYTES);
-        connection.ended(isLong);
-    }
-
-    private void silent(long silentNanos) {
-        boolean waitsForCaller =
-                headFlushed && !writeBroken && body != null && body.waitsForCaller();
-        if (call.isPaused()) {
-            silence.progressed();
-        } else if (silentNanos >= call.maxSilenceNanos(framing, waitsForCaller)) {
-            String wanted = response.awaitsHead() ? "no response within " : "no data within ";
-            fail(Kind.TIMEOUT, wanted + TimeUnit.NANOSECONDS.toMillis(silentNanos) + " ms");
-        } else {
-            startStream();
+    void release(Channel stream, boolean reset) {
+        connection.release(windowBytes - Http2OriginConnection.MIN_WINDOW_BYTES);
+        if (body == null) {
+            var _ = stream.close();
+        } else if (stream.isActive() && reset && !closedByOrigin) {
+            // close() alone sends none if the end of the request waits for flow control.
+            connection.wasReset();
+            var _ = stream.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL));
+            var _ = stream.close();
+        } else if (stream.isActive()) {
+            // The channel closes itself once it has no unread frames.
+            stream.config().setAutoRead(true);
         }
     }
 }

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A request can leave state at the origin that belongs to the connection: a login, or a body
  * that the origin has ignored and will take for the next request. The connection is then reserved
- * for calls with the same {@link FailoverCall#reservation}, or closed.
+ * for calls with the same {@link PooledCall#reservation}, or closed.
  */
 final class OriginConnection extends ChannelInboundHandlerAdapter implements OriginExchange {
     private enum Phase {
@@ -74,7 +74,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     private boolean isStream;
 
     /** The current call; null in IDLE, ENDED and CLOSED. */
-    private @Nullable FailoverCall failoverCall;
+    private @Nullable PooledCall call;
 
     /** Which calls may use it; null for all. */
     private @Nullable Object reservation;
@@ -94,10 +94,10 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     private final SilenceTimer silence;
 
-    OriginConnection(ConnectionPool owner, Channel channel) {
+    OriginConnection(ConnectionPool owner, Channel channel, boolean tls) {
         this.owner = owner;
         this.channel = channel;
-        this.tls = owner.address().tls();
+        this.tls = tls;
         this.decoder = new ResponseDecoder(this, owner.limits().maxHeadBytes());
         this.body = new RequestBodyWriter(channel, 0);
         this.madeNanos = channel.eventLoop().ticker().nanoTime();
@@ -109,10 +109,10 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     @Override
-    public void begin(FailoverCall next) {
+    public void begin(PooledCall next) {
         RequestHead head = next.addressedHead();
         counted = true;
-        failoverCall = next;
+        call = next;
         phase = Phase.HEAD;
         headFlushed = false;
         responseStarted = false;
@@ -138,7 +138,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
      * with its connection, so that has no maximum age.
      */
     boolean isUsable() {
-        boolean isLogin = reservation != null && !isReservedFor(FailoverCall.WITH_BODY);
+        boolean isLogin = reservation != null && !isReservedFor(PooledCall.WITH_BODY);
         boolean isOld =
                 !isLogin
                         && channel.eventLoop().ticker().nanoTime() - madeNanos
@@ -160,7 +160,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     public void close() {
         silence.stop();
         phase = Phase.CLOSED;
-        failoverCall = null;
+        call = null;
         var _ = channel.close();
         if (counted) {
             counted = false;
@@ -170,9 +170,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     @Override
     public void startStream() {
-        if (!isStream && failoverCall != null) {
+        if (!isStream && call != null) {
             isStream = true;
-            owner.startStream(failoverCall);
+            owner.startStream(call);
         }
     }
 
@@ -208,8 +208,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    private void headWritten(FailoverCall written, Future<? super Void> done) {
-        if (failoverCall != written) {
+    private void headWritten(PooledCall written, Future<? super Void> done) {
+        if (call != written) {
             return;
         }
         if (!done.isSuccess()) {
@@ -263,25 +263,25 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (failoverCall == null) {
+        if (call == null) {
             ReferenceCountUtil.release(message);
             if (phase == Phase.ENDED || phase == Phase.IDLE) {
                 close();
             }
         } else if (message instanceof HttpResponse response) {
-            onHead(failoverCall, response);
+            onHead(call, response);
         } else if (message instanceof HttpContent content) {
-            onContent(failoverCall, content);
+            onContent(call, content);
         } else if (message instanceof ByteBuf bytes
                 && framing instanceof ResponseFraming.WebSocket) {
-            failoverCall.data(bytes);
+            call.data(bytes);
         } else {
             ReferenceCountUtil.release(message);
             fail(Kind.MALFORMED, "the response is not HTTP/1.1");
         }
     }
 
-    private void onHead(FailoverCall current, HttpResponse response) {
+    private void onHead(PooledCall current, HttpResponse response) {
         if (response.decoderResult().isFailure()) {
             malformed(response.decoderResult());
             return;
@@ -312,7 +312,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    private void onInterim(FailoverCall current, ResponseHead head) {
+    private void onInterim(PooledCall current, ResponseHead head) {
         interims++;
         if (interims > owner.limits().maxInterim()) {
             fail(Kind.MALFORMED, "more than " + owner.limits().maxInterim() + " interim responses");
@@ -324,7 +324,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     }
 
     /** From now on the connection carries the bytes of a WebSocket in both directions. */
-    private void onWebSocket(FailoverCall current, ResponseHead head) {
+    private void onWebSocket(PooledCall current, ResponseHead head) {
         skipsInterimEnd = true;
         framing = new ResponseFraming.WebSocket();
         body = new RequestBodyWriter(channel, Long.MAX_VALUE);
@@ -334,7 +334,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         current.webSocketHead(head);
     }
 
-    private void onFinal(FailoverCall current, ResponseHead head, boolean http10) {
+    private void onFinal(PooledCall current, ResponseHead head, boolean http10) {
         framing = ResponseFraming.of(current.head().method(), head, http10);
         if (framing instanceof ResponseFraming.Rejected rejected) {
             fail(Kind.MALFORMED, rejected.reason());
@@ -342,8 +342,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
         // An origin that responds early, redirects or rejects may not have read the body.
         boolean mayHaveUnreadBody =
-                isReservedFor(FailoverCall.WITH_BODY)
-                        && (!body.isComplete() || head.status() >= 300);
+                isReservedFor(PooledCall.WITH_BODY) && (!body.isComplete() || head.status() >= 300);
         keepAlive =
                 keepAlive
                         && !mayHaveUnreadBody
@@ -357,7 +356,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         current.responseHead(head, ResponseFraming.bodyLength(framing));
     }
 
-    private void onContent(FailoverCall current, HttpContent content) {
+    private void onContent(PooledCall current, HttpContent content) {
         if (content.decoderResult().isFailure()) {
             content.release();
             malformed(content.decoderResult());
@@ -373,12 +372,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         } else {
             content.release();
         }
-        if (failoverCall == current && content instanceof LastHttpContent last) {
+        if (call == current && content instanceof LastHttpContent last) {
             onLast(current, last);
         }
     }
 
-    private void onLast(FailoverCall current, LastHttpContent last) {
+    private void onLast(PooledCall current, LastHttpContent last) {
         Fields trailers = ResponseDecoder.fields(last.trailingHeaders());
         if (trailers.count() > owner.limits().maxFields()) {
             fail(Kind.MALFORMED, "more than " + owner.limits().maxFields() + " trailer lines");
@@ -389,7 +388,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             return;
         }
         silence.stop();
-        failoverCall = null;
+        call = null;
         used = true;
         boolean reusable =
                 keepAlive
@@ -426,8 +425,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (failoverCall != null && isWritable()) {
-            failoverCall.writableAgain();
+        if (call != null && isWritable()) {
+            call.writableAgain();
         }
     }
 
@@ -445,8 +444,8 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             fail(Kind.CLOSED, "the connection closed before a response");
         } else if (phase == Phase.BODY
                 && framing instanceof ResponseFraming.WebSocket
-                && failoverCall != null) {
-            onLast(failoverCall, LastHttpContent.EMPTY_LAST_CONTENT);
+                && call != null) {
+            onLast(call, LastHttpContent.EMPTY_LAST_CONTENT);
         } else if (phase == Phase.BODY) {
             fail(Kind.TRUNCATED, "the connection closed before the end of the body");
         }
@@ -462,7 +461,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                     Kind.MALFORMED,
                     "the response is not valid HTTP/1.1: " + OriginFailure.reason(cause));
         } else if (!transport) {
-            LOG.error("cannot handle a response from {}", owner.address(), cause);
+            LOG.error("cannot handle a response from {}", owner.connector().address(), cause);
             fail(phase == Phase.BODY ? Kind.TRUNCATED : Kind.CLOSED, "internal error");
         }
         var _ = channel.close();
@@ -479,7 +478,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     /** Closes the connection and fails its call, if there is one. */
     private void fail(Kind kind, String detail) {
-        FailoverCall current = failoverCall;
+        PooledCall current = call;
         FailedAttempt failedAttempt =
                 new FailedAttempt(kind, detail, headFlushed, responseStarted, used);
         close();
@@ -490,7 +489,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     /** Handles a silence of the origin, or an idle connection. */
     private void silent(long silentNanos) {
-        FailoverCall current = failoverCall;
+        PooledCall current = call;
         if (current == null) {
             close();
             return;

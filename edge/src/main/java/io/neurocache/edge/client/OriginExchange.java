@@ -4,12 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.http.Fields;
 
 /**
- * One request to an origin: on an HTTP/1.1 connection of its own, or on a stream of a shared HTTP/2
- * connection. Confined to the event loop.
+ * One attempt of a call: on an HTTP/1.1 connection of its own, or on a stream of a shared HTTP/2 or
+ * HTTP/3 connection.
  */
 interface OriginExchange {
     /** Sends the head of the request of a call, and then serves this call. */
-    void begin(FailoverCall call);
+    void begin(PooledCall call);
 
     /** Frees the slot of a call that will last long; see {@link ConnectionPool#startStream}. */
     void startStream();

@@ -1,167 +1,113 @@
 package io.neurocache.edge.client;
 
-import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A call to a peer, with one retry. Confined to the event loop.
- *
- * <p>Keeps the listener's contract: it gets no calls after {@code end} or {@code failed}, and none
- * at all after {@link #cancel}.
+ * A call to a peer. It fails at once where it would have to wait long, so that the next upstream is
+ * asked.
  */
-final class PeerCall implements BodylessCall {
-    private final PeerLoop pool;
+final class PeerCall extends PooledCall {
+    /** Their flow-control windows are half of that of the connection. */
+    private static final int MAX_PAUSED_STREAMS = 16;
+
+    private final PeerPool pool;
     private final PeerAddress peer;
-    private final RequestHead request;
-    private final OriginListener listener;
+    private final PeerOptions.Times times;
 
-    private @Nullable PeerStream stream;
-    private @Nullable PeerLink waitingPool;
-    private boolean paused;
-    private boolean waitsForClient;
-    private boolean repeated;
-    private boolean over;
-
-    PeerCall(PeerLoop pool, PeerAddress peer, RequestHead request, OriginListener listener) {
+    PeerCall(
+            PeerPool pool,
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead head,
+            OriginListener listener) {
+        super(loop, head, 0, Caller.EDGE, listener);
         this.pool = pool;
         this.peer = peer;
-        this.request = request;
-        this.listener = listener;
-    }
-
-    void start() {
-        if (!over) {
-            acquire();
-        }
-    }
-
-    private void acquire() {
-        PeerLink link = pool.to(peer);
-        waitingPool = link;
-        link.acquire(this);
-    }
-
-    RequestHead request() {
-        return request;
-    }
-
-    boolean isPaused() {
-        return paused;
-    }
-
-    /** Returns whether the peer decides how long the head may take. */
-    boolean waitsForClient() {
-        return waitsForClient;
+        this.times = pool.options().times();
     }
 
     @Override
-    public void waitForClient() {
-        waitsForClient = true;
-    }
-
-    /** Called with the stream that serves this call. */
-    void began(PeerStream found) {
-        waitingPool = null;
-        stream = found;
-    }
-
-    void interim(ResponseHead head) {
-        if (!over) {
-            listener.interim(head);
+    void acquire(boolean fresh) {
+        ConnectionPool connections = pool.connections().at(loop(), new QuicConnector(pool, peer));
+        if (fresh) {
+            connections.counters().repeats.increment();
+        }
+        SharedConnection connection = connections.accepting();
+        boolean isServed = connection != null || pool.connect(connections, peer);
+        if (connection == null && pool.tracker().isSuspect(peer)) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(pool.tracker().leftNanos(peer));
+            String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
+            reject(Kind.UNREACHABLE, "it failed recently, " + next);
+        } else if (!isServed) {
+            int max = pool.options().limits().maxConnections();
+            reject(Kind.OVERLOADED, "all " + max + " peer connections are in use");
+        } else if (connection != null && connection.pausedStreams() >= MAX_PAUSED_STREAMS) {
+            reject(Kind.OVERLOADED, "slow clients block this peer's connection");
+        } else if (connections.isQueueFull()) {
+            reject(Kind.OVERLOADED, "too many calls are waiting for this peer");
+        } else {
+            enter(connections, fresh);
         }
     }
 
-    void responseHead(ResponseHead head, long bodyLength) {
-        if (!over) {
-            listener.head(head, bodyLength);
-        }
-    }
-
-    /** Passes on part of the body; takes ownership. */
-    void data(ByteBuf bytes) {
-        if (over) {
-            bytes.release();
-            return;
-        }
-        listener.data(bytes);
-    }
-
-    void ended(Fields trailers) {
-        if (!over) {
-            finish();
-            listener.end(trailers);
-        }
-    }
-
-    /** The peer did not process the request: retries it once. */
-    void notProcessed(String detail) {
-        stream = null;
-        if (over) {
-            return;
-        }
-        if (repeated) {
-            attemptFailed(Kind.CLOSED, detail);
-            return;
-        }
-        repeated = true;
-        pool.counters().repeats.increment();
-        acquire();
-    }
-
-    void attemptFailed(Kind kind, String detail) {
-        if (!over) {
-            finish();
-            listener.failed(new OriginFailure(kind, peer.hostAndPort(), detail));
-        }
-    }
-
-    private void finish() {
-        over = true;
-        waitingPool = null;
-        stream = null;
+    private void reject(Kind kind, String detail) {
+        attemptFailed(FailedAttempt.unconnected(kind, detail));
     }
 
     @Override
-    public void pause() {
-        setPaused(true);
+    RequestHead addressedHead() {
+        RequestHead head = head();
+        return head.authority().isEmpty()
+                ? new RequestHead(
+                        head.method(), head.scheme(), upstream(), head.target(), head.fields())
+                : head;
     }
 
     @Override
-    public void resume() {
-        setPaused(false);
+    long connectNanos() {
+        return times.connect().toNanos();
     }
 
-    private void setPaused(boolean now) {
-        if (!over && paused != now) {
-            paused = now;
-            PeerStream busy = stream;
-            if (busy != null) {
-                busy.setReading(!now);
-            }
+    @Override
+    long silenceNanos() {
+        return Math.min(times.head().toNanos(), times.stall().toNanos());
+    }
+
+    /** If only one client waits, the peer decides how long the head may take. */
+    @Override
+    long maxSilenceNanos(ResponseFraming framing, boolean isOpen) {
+        Duration head = waitsForClient() ? MAX_STREAM_SILENCE : times.head();
+        return (hasResponse() ? times.stall() : head).toNanos();
+    }
+
+    @Override
+    ResponseHead responded(ResponseHead response) {
+        pool.tracker().responded(peer, connectedForNanos());
+        return response;
+    }
+
+    /** Safe, because only GET and HEAD are sent (RFC 9110 §9.2.2). */
+    @Override
+    boolean mayRetry(FailedAttempt failedAttempt) {
+        return failedAttempt.kind() == Kind.CLOSED && !hasResponse();
+    }
+
+    @Override
+    boolean failOver(FailedAttempt failedAttempt) {
+        if (failedAttempt.kind() == Kind.TIMEOUT && !hasResponse()) {
+            // It is slow, but not down.
+            pool.tracker().responded(peer, connectedForNanos());
         }
+        return false;
     }
 
     @Override
     public String upstream() {
         return peer.hostAndPort();
-    }
-
-    @Override
-    public void cancel() {
-        if (over) {
-            return;
-        }
-        PeerStream busy = stream;
-        PeerLink link = waitingPool;
-        finish();
-        if (busy != null) {
-            busy.cancel();
-        } else if (link != null) {
-            link.abandon(this);
-        }
     }
 }

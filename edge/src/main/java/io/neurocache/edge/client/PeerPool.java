@@ -5,44 +5,38 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.handler.codec.quic.Quic;
-import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.RequestHead;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fetches objects from peers over pooled HTTP/3 connections.
  *
- * <p>Safe from any thread. Each call belongs to the event loop on which it was started. Each event
- * loop has one connection per peer, on its own UDP socket, so calls never wait for another loop and
- * data never changes threads. The sockets are connected, so that an ICMP "port unreachable" is
- * noticed at once. Only DNS results, latencies, back-off and counters are shared.
+ * <p>A peer is an address of a {@link ConnectionPool} like an origin's, with one connection for
+ * each event loop. But it is an optimization, never the only source of a page. So timeouts are
+ * short, and after a failure all calls to the peer fail at once for a while.
  *
- * <p>A peer is an optimization, never the only source of an object. So timeouts are short, and
- * after a failure all calls to the peer fail at once for a while. A request is retried once on a
- * new connection if the first one closed before any byte of the response. This is safe because only
- * GET and HEAD are sent (RFC 9110 §9.2.2).
+ * <p>Safe from any thread. Each call belongs to the event loop on which it was started.
  */
 public final class PeerPool implements PeerClient, AutoCloseable {
-    /** The parts that all event loops share. */
-    record Shared(
-            PeerOptions options,
-            ChannelFactory<? extends DatagramChannel> sockets,
-            @Nullable PeerTls trust,
-            HostResolver names,
-            PeerTracker tracker,
-            PoolCounters counters) {}
 
-    private final Shared shared;
+    private static final Logger LOG = LoggerFactory.getLogger(PeerPool.class);
 
-    /** Filled in the constructor and never changed. */
-    private final Map<EventLoop, PeerLoop> loops = new HashMap<>();
+    /** A connection to a peer is not replaced for its age. */
+    private static final Duration MAX_AGE = Duration.ofDays(36_500);
+
+    private final ConnectionPools connections;
+    private final PeerOptions options;
+    private final ChannelFactory<? extends DatagramChannel> sockets;
+    private final @Nullable PeerTls trust;
+    private final PeerTracker tracker;
 
     /**
      * Creates a pool for the event loops of a group, which the caller must close. If the native
@@ -63,52 +57,50 @@ public final class PeerPool implements PeerClient, AutoCloseable {
             ChannelFactory<? extends DatagramChannel> sockets,
             PeerOptions options,
             InstantSource clock) {
-        shared =
-                new Shared(
-                        options,
-                        sockets,
-                        Quic.isAvailable() ? new PeerTls(clock) : null,
-                        new HostResolver(),
-                        new PeerTracker(options.backOff(), System::nanoTime),
-                        new PoolCounters());
-        for (EventExecutor each : group) {
-            if (each instanceof EventLoop loop) {
-                loops.put(loop, new PeerLoop(loop, shared));
-            }
-        }
-        Check.argument(!loops.isEmpty(), "the event loop group is empty");
+        PeerOptions.Times times = options.times();
+        OriginOptions.Pooling pooling =
+                new OriginOptions.Pooling(
+                        options.limits().maxStreams(),
+                        1,
+                        options.limits().maxWaiting(),
+                        times.waiting(),
+                        times.idle(),
+                        MAX_AGE);
+        this.connections =
+                new ConnectionPools(
+                        group,
+                        pooling,
+                        OriginOptions.Limits.defaults(),
+                        times.silence().dividedBy(2));
+        this.options = options;
+        this.sockets = sockets;
+        this.trust = Quic.isAvailable() ? new PeerTls(clock) : null;
+        this.tracker = new PeerTracker(options.backOff(), System::nanoTime);
     }
 
     @Override
     public OriginCall fetch(
             EventLoop loop, PeerAddress peer, RequestHead request, OriginListener listener) {
-        PeerLoop pool = loops.get(loop);
-        if (pool == null) {
-            throw new IllegalArgumentException("the event loop does not belong to this pool");
-        }
-        Check.argument(loop.inEventLoop(), "a call must be started on its event loop");
+        connections.check(loop);
         Check.argument(request.isRead(), "only GET and HEAD can be sent to a peer");
-        RequestWriter.check(request, 0);
-        PeerCall call = new PeerCall(pool, peer, request, listener);
-        loop.execute(call::start);
-        return call;
+        return new PeerCall(this, loop, peer, request, listener).start();
     }
 
     @Override
     public List<PeerAddress> order(Collection<PeerAddress> peers) {
-        return shared.tracker.order(peers);
+        return tracker.order(peers);
     }
 
     @Override
     public boolean isBackingOff(PeerAddress peer) {
-        return shared.tracker.leftNanos(peer) > 0;
+        return tracker.leftNanos(peer) > 0;
     }
 
     @Override
     public void retain(Collection<PeerAddress> members) {
         Set<PeerAddress> kept = Set.copyOf(members);
-        shared.tracker.retain(kept);
-        loops.forEach((loop, pool) -> loop.execute(() -> pool.retain(kept)));
+        tracker.retain(kept);
+        connections.close(way -> way instanceof QuicConnector quic && !kept.contains(quic.peer()));
     }
 
     /**
@@ -117,13 +109,63 @@ public final class PeerPool implements PeerClient, AutoCloseable {
      */
     public void connect(Collection<PeerAddress> members) {
         for (PeerAddress member : members) {
-            loops.forEach((loop, pool) -> loop.execute(() -> pool.connect(member)));
+            Connector connector = new QuicConnector(this, member);
+            connections.onEachLoop(loop -> connect(connections.at(loop, connector), member));
         }
+    }
+
+    /**
+     * Opens a connection to a peer unless there is one. Returns false if the peer is backing off,
+     * or if the event loop has too many connections and none is idle.
+     */
+    boolean connect(ConnectionPool pool, PeerAddress peer) {
+        if (pool.isServed()) {
+            return true;
+        }
+        List<ConnectionPool> all = connections.on(pool.loop());
+        int open = all.stream().mapToInt(ConnectionPool::connections).sum();
+        if (isBackingOff(peer)
+                || (open >= options.limits().maxConnections()
+                        && all.stream().noneMatch(ConnectionPool::closeIdle))) {
+            return false;
+        }
+        pool.connect(options.times().connect().toNanos());
+        return true;
+    }
+
+    /** Starts the back-off of a peer. */
+    void connectFailed(PeerAddress peer, FailedAttempt failure) {
+        int failures = tracker.failed(peer);
+        if (failures == 1 || failure.kind() == OriginFailure.Kind.UNTRUSTED) {
+            LOG.warn("peer {}: {}", peer, failure.detail());
+        } else {
+            LOG.debug("peer {}: {}, {} times in a row", peer, failure.detail(), failures);
+        }
+    }
+
+    ConnectionPools connections() {
+        return connections;
+    }
+
+    PeerOptions options() {
+        return options;
+    }
+
+    ChannelFactory<? extends DatagramChannel> sockets() {
+        return sockets;
+    }
+
+    @Nullable PeerTls trust() {
+        return trust;
+    }
+
+    PeerTracker tracker() {
+        return tracker;
     }
 
     /** Returns the counters of this pool. */
     public PoolCounters counters() {
-        return shared.counters;
+        return connections.counters;
     }
 
     /**
@@ -132,7 +174,6 @@ public final class PeerPool implements PeerClient, AutoCloseable {
      */
     @Override
     public void close() {
-        shared.names.close();
-        loops.forEach((loop, pool) -> loop.execute(pool::close));
+        connections.close();
     }
 }

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the UDP socket of a connection below QUIC: when the last datagram arrived, and whether
- * the peer's host refuses datagrams (ICMP "port unreachable"), which QUIC itself would treat as
- * packet loss. Confined to the event loop.
+ * Monitors the UDP socket of a connection below QUIC: when datagrams arrive, and whether the peer's
+ * host refuses datagrams (ICMP "port unreachable"), which QUIC itself would treat as packet loss.
+ * Confined to the event loop.
  */
 final class PeerSocketMonitor extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocketMonitor.class);
@@ -28,7 +28,7 @@ final class PeerSocketMonitor extends ChannelDuplexHandler {
                 }
             };
     private @Nullable Runnable onRefused;
-    private long lastReceivedNanos = System.nanoTime();
+    private Runnable onReceived = () -> {};
     private boolean refused;
 
     /**
@@ -42,9 +42,9 @@ final class PeerSocketMonitor extends ChannelDuplexHandler {
         }
     }
 
-    /** Returns when the last datagram arrived. */
-    long lastReceivedNanos() {
-        return lastReceivedNanos;
+    /** Sets the action for each datagram that arrives. */
+    void onReceived(Runnable then) {
+        onReceived = then;
     }
 
     /** Returns a handler to place after QUIC's, where socket errors end up. */
@@ -59,7 +59,7 @@ final class PeerSocketMonitor extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object datagram) {
-        lastReceivedNanos = System.nanoTime();
+        onReceived.run();
         ctx.fireChannelRead(datagram);
     }
 

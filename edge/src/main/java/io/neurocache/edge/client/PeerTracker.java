@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the latency and the back-off of each peer. Safe from any thread: all event loops share it.
@@ -27,16 +26,8 @@ import org.jspecify.annotations.Nullable;
  * sees the old one merely tries peers in an outdated order.
  */
 final class PeerTracker {
-    /**
-     * The state of a peer.
-     *
-     * @param latencyNanos moving average of the time to the first byte
-     * @param lastReceivedNanos when the average was last updated
-     * @param failures consecutive failures to connect
-     * @param untilNanos the end of the back-off, if there are failures
-     */
-    private record Known(
-            long latencyNanos, long lastReceivedNanos, int failures, long untilNanos) {}
+    /** The moving average of a peer's time to the first byte, and when it was last updated. */
+    private record Known(long latencyNanos, long lastReceivedNanos) {}
 
     /** The assumed latency of an unknown peer: above the usual latency within a data center. */
     static final long ASSUMED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -50,15 +41,12 @@ final class PeerTracker {
     /** A new sample has a weight of one fifth, so an outlier fades after about five calls. */
     private static final int WEIGHT = 5;
 
-    /** More than it takes to get from the shortest back-off to the longest. */
-    private static final int MAX_DOUBLINGS = 30;
-
     private final Map<PeerAddress, Known> peers = new ConcurrentHashMap<>();
-    private final PeerOptions.BackOff backOff;
+    private final HealthTracker<PeerAddress> health;
     private final LongSupplier nanoTime;
 
     PeerTracker(PeerOptions.BackOff backOff, LongSupplier nanoTime) {
-        this.backOff = backOff;
+        this.health = new HealthTracker<>(backOff.first(), backOff.max(), nanoTime);
         this.nanoTime = nanoTime;
     }
 
@@ -72,7 +60,7 @@ final class PeerTracker {
         long now = nanoTime.getAsLong();
         Map<PeerAddress, Double> ranks = new HashMap<>();
         for (PeerAddress each : ordered) {
-            ranks.put(each, rank(peers.get(each), now));
+            ranks.put(each, rank(each, now));
         }
         ordered.sort(Comparator.comparingDouble(each -> ranks.getOrDefault(each, 0.0)));
         return ordered;
@@ -80,18 +68,19 @@ final class PeerTracker {
 
     /** Records the time from a request to the first byte of its response. */
     void responded(PeerAddress peer, long nanos) {
-        long now = nanoTime.getAsLong();
-        long sample = Math.max(0, nanos);
-        peers.compute(
+        Known sample = new Known(Math.max(0, nanos), nanoTime.getAsLong());
+        if (isSuspect(peer)) {
+            health.succeeded(peer);
+            peers.remove(peer);
+        }
+        peers.merge(
                 peer,
-                (_, old) -> {
-                    boolean first = old == null || old.failures > 0;
-                    long latency =
-                            first
-                                    ? sample
-                                    : old.latencyNanos + (sample - old.latencyNanos) / WEIGHT;
-                    return new Known(latency, now, 0, 0);
-                });
+                sample,
+                (old, _) ->
+                        new Known(
+                                old.latencyNanos
+                                        + (sample.latencyNanos - old.latencyNanos) / WEIGHT,
+                                sample.lastReceivedNanos));
     }
 
     /**
@@ -101,55 +90,33 @@ final class PeerTracker {
      * @return consecutive failures, including this one
      */
     int failed(PeerAddress peer) {
-        long now = nanoTime.getAsLong();
-        Known known =
-                peers.compute(
-                        peer,
-                        (_, old) -> {
-                            if (old != null && leftNanos(old, now) > 0) {
-                                return old;
-                            }
-                            int failures = old == null ? 1 : old.failures + 1;
-                            return new Known(FAILED_NANOS, now, failures, now + pause(failures));
-                        });
-        return known.failures;
+        peers.put(peer, new Known(FAILED_NANOS, nanoTime.getAsLong()));
+        health.failed(peer);
+        return health.failures(peer);
     }
 
     /** Returns whether the last connection attempt failed and no response has arrived since. */
     boolean isSuspect(PeerAddress peer) {
-        Known known = peers.get(peer);
-        return known != null && known.failures > 0;
+        return health.failures(peer) > 0;
     }
 
     /** Returns the remaining back-off; 0 if the peer may be tried. */
     long leftNanos(PeerAddress peer) {
-        Known known = peers.get(peer);
-        return known == null ? 0 : leftNanos(known, nanoTime.getAsLong());
+        return health.leftNanos(peer);
     }
 
     /** Removes all other peers. */
     void retain(Set<PeerAddress> members) {
+        peers.keySet().stream().filter(peer -> !members.contains(peer)).forEach(health::remove);
         peers.keySet().retainAll(members);
     }
 
-    private static long leftNanos(Known known, long now) {
-        return known.failures == 0 ? 0 : Math.max(0, known.untilNanos - now);
-    }
-
-    private long pause(int failures) {
-        long nanos = backOff.first().toNanos();
-        long max = backOff.max().toNanos();
-        for (int i = 1; i < Math.min(failures, MAX_DOUBLINGS) && nanos < max; i++) {
-            nanos *= 2;
-        }
-        return Math.min(nanos, max);
-    }
-
-    private static double rank(@Nullable Known known, long now) {
+    private double rank(PeerAddress peer, long now) {
+        Known known = peers.get(peer);
         if (known == null) {
             return ASSUMED_NANOS;
         }
-        long left = leftNanos(known, now);
+        long left = leftNanos(peer);
         if (left > 0) {
             return Long.MAX_VALUE + (double) left;
         }

@@ -7,13 +7,13 @@ public final class PoolCounters {
     /** Connections opened, including TLS handshakes. */
     public final LongAdder connects = new LongAdder();
 
-    /** Connections to peers that could not be opened. */
+    /** Connections that could not be opened. */
     public final LongAdder failedConnects = new LongAdder();
 
     /** Requests sent again because a peer had not processed them. */
     public final LongAdder repeats = new LongAdder();
 
-    /** Calls to origins that have a connection or wait for one now, without probes. */
+    /** Calls that have a connection or wait for one now, without probes. */
     public final LongAdder holding = new LongAdder();
 
     PoolCounters() {}

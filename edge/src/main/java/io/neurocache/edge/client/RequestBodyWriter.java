@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.neurocache.edge.http.Fields;
 
 /**
@@ -43,7 +42,7 @@ final class RequestBodyWriter {
     }
 
     /** Creates a writer for an HTTP/2 stream. */
-    static RequestBodyWriter ofHttp2(Http2StreamChannel stream, long length) {
+    static RequestBodyWriter ofHttp2(Channel stream, long length) {
         return new RequestBodyWriter(stream, Framing.HTTP_2, length);
     }
 

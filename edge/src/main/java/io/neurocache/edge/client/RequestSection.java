@@ -29,14 +29,13 @@ final class RequestSection {
      * Adds a request that passed {@link RequestWriter#check} to an empty section.
      *
      * @param tls whether the connection is encrypted
-     * @param authority the host and port to request
      * @param bodyLength as in {@link OriginClient#send}
      */
     static <H extends Headers<CharSequence, CharSequence, H>> H add(
-            H section, RequestHead head, boolean tls, String authority, long bodyLength) {
+            H section, RequestHead head, boolean tls, long bodyLength) {
         section.add(METHOD, new AsciiString(head.method()));
         section.add(SCHEME, tls ? HTTPS : HTTP);
-        section.add(AUTHORITY, new AsciiString(authority));
+        section.add(AUTHORITY, new AsciiString(head.authority()));
         section.add(PATH, new AsciiString(head.target()));
         Fields fields = HopByHop.endToEnd(head.fields());
         for (int i = 0; i < fields.count(); i++) {

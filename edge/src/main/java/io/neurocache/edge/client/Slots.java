@@ -17,7 +17,7 @@ final class Slots {
     private static final int FEW = 8;
 
     /** The oldest first. */
-    private final Set<FailoverCall> calls = new LinkedHashSet<>();
+    private final Set<PooledCall> calls = new LinkedHashSet<>();
 
     private final Map<Object, Integer> byClient = new HashMap<>();
 
@@ -26,14 +26,14 @@ final class Slots {
         return Math.clamp(max / 2, 1, FEW);
     }
 
-    void add(FailoverCall call) {
+    void add(PooledCall call) {
         if (calls.add(call)) {
             byClient.merge(call.client(), 1, Integer::sum);
         }
     }
 
     /** Removes a call, if it has a slot. */
-    void remove(FailoverCall call) {
+    void remove(PooledCall call) {
         if (calls.remove(call)) {
             byClient.computeIfPresent(call.client(), (_, count) -> count == 1 ? null : count - 1);
         }
@@ -44,7 +44,7 @@ final class Slots {
     }
 
     /** Returns the oldest call that meets a condition, or null. Takes linear time. */
-    @Nullable FailoverCall oldest(Predicate<FailoverCall> condition) {
+    @Nullable PooledCall oldest(Predicate<PooledCall> condition) {
         return calls.stream().filter(condition).findFirst().orElse(null);
     }
 
@@ -55,10 +55,10 @@ final class Slots {
      * @param max the limit on all calls
      * @param mayLose only such calls are considered
      */
-    @Nullable FailoverCall excess(Object client, int max, Predicate<FailoverCall> mayLose) {
-        FailoverCall found = null;
+    @Nullable PooledCall excess(Object client, int max, Predicate<PooledCall> mayLose) {
+        PooledCall found = null;
         int most = heldBy(client) + few(max);
-        for (FailoverCall call : calls) {
+        for (PooledCall call : calls) {
             int held = heldBy(call.client());
             if (held > most && mayLose.test(call)) {
                 found = call;

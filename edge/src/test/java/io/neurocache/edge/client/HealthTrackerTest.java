@@ -14,13 +14,14 @@ class HealthTrackerTest {
     private static final OriginAddress A = new OriginAddress(false, "a.example", 80, "");
     private static final OriginAddress B = new OriginAddress(false, "b.example", 80, "");
     private static final OriginAddress C = new OriginAddress(false, "c.example", 80, "");
+    private static final OriginOptions.Health DEFAULTS = OriginOptions.Health.defaults();
     private static final List<OriginAddress> ALL = List.of(A, B, C);
 
     /** Starts just before the overflow of the clock, which must not matter. */
     private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 5);
 
-    private final HealthTracker tracker =
-            new HealthTracker(OriginOptions.Health.defaults(), clock::get);
+    private final HealthTracker<OriginAddress> tracker =
+            new HealthTracker<>(DEFAULTS.firstPenalty(), DEFAULTS.maxPenalty(), clock::get);
 
     private void pass(long millis) {
         clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
