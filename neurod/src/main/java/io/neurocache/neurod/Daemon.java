@@ -1,30 +1,18 @@
 package io.neurocache.neurod;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
-import io.neurocache.neurod.cluster.ClusterConfig;
-import io.neurocache.neurod.cluster.ConfigGate;
-import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
-import io.neurocache.neurod.config.OriginsFile;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
-import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -34,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node from startup to shutdown:
+ * Runs a node from startup to shutdown. It decides when things happen; a {@link Reloader} changes
+ * the configuration.
  *
  * <pre>
- * open the data directory -> token -> certificate -> {@link Node#start} -> ready
+ * open the data directory -> token -> certificate -> {@link Node} -> ready
  *   the log changes the cluster's origins.yaml or certificates
  *                use them. A new node opens its sites only after that, at its first lease
  *   SIGHUP, or POST /admin/reload
@@ -76,32 +65,21 @@ public final class Daemon {
     private final BlockingQueue<Request> requests =
             new ArrayBlockingQueue<>(Request.values().length);
 
-    /** The last seen origins.yaml of the cluster, which replaces the files of this node. */
-    private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
-
-    /** The number of the version in use; that of {@link #shared} unless this node cannot use it. */
-    private long activeVersion;
-
-    /** Whether the last change in the log has been looked at, with all certificates. */
-    private boolean hasFollowed;
-
-    private boolean isCaughtUp;
-    private boolean isOpen;
     private volatile @Nullable String failure;
     private volatile boolean hasStarted;
 
-    /** Starts the service. */
+    /** Starts the node. */
     @FunctionalInterface
     interface Starter {
         /**
-         * Starts the service. If it throws, everything it opened is closed again.
+         * Starts the node. If it throws, everything it opened is closed again.
          *
          * @param onFailure gets the reason if Raft stops for good; called on any thread, must not
          *     block
          * @throws IOException if the address cannot be bound or a file cannot be used
          * @throws StartException for a failure with a specific hint
          */
-        Service start(
+        Node start(
                 Settings settings,
                 EdgeConfig config,
                 ServerCertificates certificates,
@@ -165,15 +143,20 @@ public final class Daemon {
         try (DataDirectory data = DataDirectory.open(settings.dataDirectory())) {
             AccessToken token = TokenFile.ensure(data.token(), random);
             ServerCertificates certificates = startCertificates();
-            try (Service service = start(token, certificates, data)) {
-                service.watch(() -> request(Request.UPDATE));
-                ActiveConfig active =
-                        update(service, new ActiveConfig(settings.origins(), certificates));
-                openIfConfigured(service, active);
+            try (Node node = start(token, certificates, data)) {
+                Reloader reloader =
+                        new Reloader(
+                                settings,
+                                node,
+                                certificates,
+                                this::loadCertificates,
+                                () -> request(Request.UPDATE));
+                reloader.update();
+                reloader.openIfConfigured();
                 hasStarted = true;
-                announceReady(service.address(), data);
-                serve(service, active);
-                stop(service);
+                announceReady(node, reloader, data);
+                serve(node, reloader);
+                stop(node);
             }
         }
         String reason = failure;
@@ -202,7 +185,7 @@ public final class Daemon {
                 own, settings.dataDirectory().resolve(Settings.TLS_DIRECTORY), clock, random);
     }
 
-    private Service start(AccessToken token, ServerCertificates certificates, DataDirectory data)
+    private Node start(AccessToken token, ServerCertificates certificates, DataDirectory data)
             throws StartException {
         EdgeConfig config =
                 new EdgeConfig(
@@ -218,10 +201,11 @@ public final class Daemon {
         }
     }
 
-    private void announceReady(InetSocketAddress address, DataDirectory data) {
-        String shown = new HostPort(settings.listen().host(), address.getPort()).toString();
+    private void announceReady(Node node, Reloader reloader, DataDirectory data) {
+        String shown =
+                new HostPort(settings.listen().host(), node.edge.address().getPort()).toString();
         LOG.info("ready on http://{} and https://{}", shown, shown);
-        if (!isOpen) {
+        if (!reloader.isOpen()) {
             LOG.info("waiting for the cluster's configuration before serving sites");
         }
         if (!settings.raftListen().isLoopback() && settings.raftSecurity().tls() == null) {
@@ -235,9 +219,7 @@ public final class Daemon {
         }
     }
 
-    private void serve(Service service, ActiveConfig first)
-            throws StartException, InterruptedException {
-        ActiveConfig active = first;
+    private void serve(Node node, Reloader reloader) throws StartException, InterruptedException {
         HeapTrim heap = new HeapTrim();
         long renewedNanos = System.nanoTime();
         long maintainedNanos = renewedNanos;
@@ -251,17 +233,16 @@ public final class Daemon {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
                     heap.trimIfIdle();
-                    service.checkpoint();
+                    node.checkpoint();
                 }
-                active = update(service, active);
-                if (request == Request.RELOAD || service.hasReloadRequest()) {
-                    // A new secret may decrypt more certificates.
-                    active = followCluster(service, reload(service, active));
+                reloader.update();
+                if (request == Request.RELOAD || node.operators.reloads().take()) {
+                    reloader.reload();
                 } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();
-                    active = renew(service, active);
+                    reloader.renew();
                 }
-                openIfConfigured(service, active);
+                reloader.openIfConfigured();
             } catch (RuntimeException | Error e) {
                 // None of these tasks is a reason to stop a node that serves.
                 LOG.error("internal error in a maintenance task, the node keeps running", e);
@@ -269,210 +250,19 @@ public final class Daemon {
         }
     }
 
-    /** Puts a change in the log in force, or repeats the last attempt if that failed. */
-    private ActiveConfig update(Service service, ActiveConfig old) throws InterruptedException {
-        long change = service.pendingChange();
-        if (change == ConfigGate.NONE) {
-            return hasFollowed ? old : followCluster(service, old);
-        }
-        isCaughtUp = true;
-        try {
-            return followCluster(service, old);
-        } finally {
-            service.enforced(change);
-        }
-    }
-
-    private ActiveConfig followCluster(Service service, ActiveConfig old)
-            throws InterruptedException {
-        if (!isCaughtUp) {
-            return old;
-        }
-        ActiveConfig active = old;
-        hasFollowed = false;
-        try {
-            ClusterConfig.Version next = service.clusterConfig();
-            // Also if it is the same as before a restart: an operator may have changed the copy.
-            if (next.number() > 0 && next.number() != shared.number()) {
-                shared = next;
-                active = follow(service, old);
-            }
-            if (service.copyCertificates(active.origins())) {
-                active = renew(service, active);
-            }
-            hasFollowed = true;
-        } catch (IOException e) {
-            LOG.warn(
-                    "cannot copy the configuration and certificates of the cluster, retrying: {}",
-                    e.getMessage());
-        }
-        return active;
-    }
-
-    private void openIfConfigured(Service service, ActiveConfig active) throws StartException {
-        boolean isCurrent = hasFollowed && activeVersion == shared.number();
-        if (isOpen || !(isCurrent || service.wasConfigured())) {
-            return;
-        }
-        try {
-            service.open(active.origins(), active.certificates());
-            isOpen = true;
-        } catch (IOException e) {
-            throw BindErrors.of(settings.listen(), Option.EDGE_LISTEN, e);
-        }
-    }
-
-    /** The routes and certificates that the service currently uses. */
-    private record ActiveConfig(Origins origins, ServerCertificates certificates) {}
-
-    /** Reads all files again. */
-    private ActiveConfig reload(Service service, ActiveConfig old) throws InterruptedException {
-        try {
-            Origins origins = readOrigins(old);
-            PortSecurity raft = settings.raftSecurity().read();
-            String rejection = settings.reject(origins);
-            if (!rejection.isEmpty()) {
-                throw new IOException(rejection);
-            }
-            if (service.needsRestart(origins)) {
-                LOG.warn("the public listeners have changed: restart neurod to use the new ones");
-            }
-            service.copyCertificates(origins);
-            ActiveConfig next =
-                    replace(service, new ActiveConfig(origins, loadCertificates(origins)), raft);
-            activeVersion = shared.number();
-            if (shared.number() > 0) {
-                service.reportClusterConfig(shared.number(), ignoredChanges());
-            }
-            return next;
-        } catch (ConfigException e) {
-            e.errors().forEach(error -> LOG.warn("reload failed: {}", error));
-            LOG.warn("reload failed, keeping the old configuration");
-            service.reloadFailed(e.errors());
-        } catch (IOException e) {
-            LOG.warn("reload failed, keeping the old configuration: {}", e.getMessage());
-            service.reloadFailed(List.of(String.valueOf(e.getMessage())));
-        } catch (RuntimeException | Error e) {
-            LOG.error("reload failed with an internal error, keeping the old configuration", e);
-            service.reloadFailed(List.of("internal error; see the log of this node"));
-        }
-        return old;
-    }
-
-    private Origins readOrigins(ActiveConfig old) throws ConfigException {
-        if (shared.number() > 0) {
-            return settings.parseClusterOrigins(shared.text());
-        }
-        Path copy = settings.clusterOrigins();
-        @Nullable Path file = Files.exists(copy) ? copy : settings.originsFile();
-        return file == null ? old.origins() : OriginsFile.read(file);
-    }
-
-    /**
-     * Returns which file of this node has other content than the one that all nodes use, for
-     * operators who expect a reload to read it; empty if there is none.
-     */
-    private String ignoredChanges() throws IOException {
-        @Nullable Path own = settings.originsFile();
-        boolean isOther =
-                own != null && Files.exists(own) && !Files.readString(own).equals(shared.text());
-        @Nullable Path ignored = isCopyChanged() ? settings.clusterOrigins() : isOther ? own : null;
-        if (ignored == null) {
-            return "";
-        }
-        LOG.warn(
-                "ignoring the changes in {}, because all nodes use one file: neuroctl config apply"
-                        + " {}",
-                ignored,
-                ignored);
-        return "it ignores the changes in " + ignored;
-    }
-
-    /** Returns whether this node's copy of the cluster's version was changed. */
-    private boolean isCopyChanged() throws IOException {
-        Path copy = settings.clusterOrigins();
-        String text = Files.exists(copy) ? Files.readString(copy) : "";
-        return ClusterConfig.Version.parse(text).number() == shared.number()
-                && !text.equals(shared.stored());
-    }
-
-    /** Uses the origins.yaml that an operator has applied to the whole cluster. */
-    private ActiveConfig follow(Service service, ActiveConfig old) throws InterruptedException {
-        String problem;
-        try {
-            Origins origins = settings.parseClusterOrigins(shared.text());
-            service.copyCertificates(origins);
-            ActiveConfig active = new ActiveConfig(origins, loadCertificates(origins));
-            replace(service, active, settings.raftSecurity().read());
-            if (isCopyChanged()) {
-                LOG.warn(
-                        "undoing the changes in {}: it is a copy of the file that all nodes use",
-                        settings.clusterOrigins());
-            }
-            // Only its owner may read it: it may have passwords.
-            AtomicFiles.writeSecret(settings.clusterOrigins(), shared.stored().getBytes(UTF_8));
-            activeVersion = shared.number();
-            service.reportClusterConfig(
-                    shared.number(),
-                    service.needsRestart(origins) ? "restart it to change its listeners" : "");
-            LOG.info("using version {} of the cluster's origins.yaml", shared.number());
-            return active;
-        } catch (ConfigException | IOException e) {
-            problem = String.valueOf(e.getMessage());
-            LOG.warn("cannot use the cluster's origins.yaml, keeping the old one: {}", problem);
-        } catch (RuntimeException | Error e) {
-            problem = "internal error; see the log of this node";
-            LOG.error("cannot use the cluster's origins.yaml, keeping the old one", e);
-        }
-        service.reloadFailed(List.of(problem));
-        service.reportClusterConfig(shared.number(), problem);
-        return old;
-    }
-
-    /**
-     * Renews the certificates that this node issues itself if they expire soon, and reads the files
-     * of the others again.
-     */
-    private ActiveConfig renew(Service service, ActiveConfig old) {
-        try {
-            ServerCertificates certificates = loadCertificates(old.origins());
-            return certificates.equals(old.certificates())
-                    ? old
-                    : replace(
-                            service,
-                            new ActiveConfig(old.origins(), certificates),
-                            settings.raftSecurity().read());
-        } catch (IOException e) {
-            LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());
-            return old;
-        }
-    }
-
-    private static ActiveConfig replace(Service service, ActiveConfig next, PortSecurity raft)
-            throws IOException {
-        service.reload(next.origins(), next.certificates(), raft);
-        String file = next.origins().file();
-        LOG.info(
-                "active configuration: {} routes{}, certificate valid until {}",
-                next.origins().routes().all().size(),
-                file.isEmpty() ? "" : " from " + file,
-                next.certificates().own().expiresAt());
-        return next;
-    }
-
-    private void stop(Service service) throws InterruptedException {
+    private void stop(Node node) throws InterruptedException {
         String reason = failure;
         if (reason == null) {
             LOG.info("stopping");
         } else {
             LOG.error("stopping because Raft failed: {}", reason);
         }
-        service.announceStop();
+        node.announceStop();
         if (reason == null) {
             // Gives load balancers time to see /health fail and send clients elsewhere.
             Thread.sleep(settings.drainDelay());
         }
-        if (!service.drain(DRAIN_TIMEOUT)) {
+        if (!node.edge.drain(DRAIN_TIMEOUT)) {
             LOG.warn(
                     "aborting requests that did not finish within {} s", DRAIN_TIMEOUT.toSeconds());
         }

@@ -43,7 +43,7 @@ public final class Neurod {
     /** Runs neurod and exits with its exit code. */
     @SuppressWarnings("SystemExitOutsideMain") // This is the main class; lambdas end here too.
     public static void main(String[] args) {
-        Neurod program = new Neurod(System.out, System.err, Node::start);
+        Neurod program = new Neurod(System.out, System.err, Node::new);
         System.exit(program.run(List.of(args), System.getenv()));
     }
 

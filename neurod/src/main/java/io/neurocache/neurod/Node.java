@@ -7,6 +7,8 @@ import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.tls.ServerCertificate;
@@ -21,7 +23,6 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
-import io.neurocache.neurod.config.Acme;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
@@ -38,45 +39,64 @@ import io.neurocache.neurod.training.ModelPublisher;
 import io.neurocache.neurod.training.NodeHost;
 import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.predict.record.SampledRecorder;
-import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.store.StorageException;
+import io.neurocache.slab.RecoveryReport;
+import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A running node. {@link #start} creates its parts in order of dependency: each gets what it needs
+ * A running node. The constructor creates its parts in order of dependency: each gets what it needs
  * when it is created. {@link #close} closes the parts in reverse. Main thread only.
  *
  * <p>The slab is mapped memory: after the edge is closed, every access to it throws. So whatever
  * reads the slab is started after the edge: Raft, which applies purges, prediction, and the
  * periodic events.
- *
- * @param parts closes everything
  */
-record Node(
-        Settings settings,
-        EvictionManager eviction,
-        Edge edge,
-        ClusterServer raft,
-        RaftCluster cluster,
-        EdgeMembership membership,
-        CertificateManager certificateManager,
-        Sites sites,
-        ClusterConfig sharedConfig,
-        ClusterTokens tokens,
-        OperatorHandler operators,
-        NodeEvents events,
-        NodeMetrics metrics,
-        Optional<AccessLog> accessLog,
-        Closers parts)
-        implements Service {
+final class Node implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    /** An election takes at most a second if a majority is up. */
+    private static final Duration LEASE_WAIT = Duration.ofSeconds(2);
+
+    /** A new node without peers needs only its own disk for a lease, and serves nothing before. */
+    private static final Duration FIRST_LEASE_WAIT = Duration.ofSeconds(30);
+
+    final Edge edge;
+    final ClusterServer raft;
+    final RaftCluster cluster;
+    final CertificateManager certificateManager;
+    final ClusterConfig clusterConfig;
+    final ClusterTokens tokens;
+    final OperatorHandler operators;
+    final NodeEvents events;
+    final NodeMetrics metrics;
+    final Optional<AccessLog> accessLog;
+
+    /** Whether an earlier process has had the cluster's configuration and certificates. */
+    final boolean wasConfigured;
+
+    /** Exists once the node has had them. It is lost together with the Raft data. */
+    private final Path configured;
+
+    private final Settings settings;
+    private final EvictionManager eviction;
+    private final EdgeMembership membership;
+    private final Closers parts = new Closers();
+
     /**
      * Starts a node, except for its sites. It may wait briefly for a lease. If it throws,
      * everything is closed again.
@@ -85,74 +105,62 @@ record Node(
      * @throws IOException if the edge's address cannot be bound or a file cannot be used
      * @throws StartException for a failure with a specific hint
      */
-    static Service start(
+    Node(
             Settings settings,
             EdgeConfig config,
             ServerCertificates certificates,
             DataDirectory data,
             Consumer<String> onFailure)
             throws IOException, StartException {
+        this.settings = settings;
+        configured = data.raft().resolve("configured");
+        wasConfigured = Files.exists(configured);
         try (Closers open = new Closers()) {
             // The edge and Raft need each other. So the Raft server is created first and started
             // after the edge.
             ClusterServerConfig raftConfig = RaftSettings.of(settings, Version.text(), data.raft());
-            ClusterServer raft = new ClusterServer(raftConfig);
-            RaftCluster cluster = new RaftCluster(raft, System::nanoTime);
+            raft = new ClusterServer(raftConfig);
+            cluster = new RaftCluster(raft, System::nanoTime);
             cluster.setRoutes(settings.origins().routes());
             RaftCatalog catalog = new RaftCatalog(raft, settings.id());
-            EvictionManager eviction =
+            eviction =
                     new EvictionManager(
                             settings.eviction(),
                             settings.objective(),
                             settings.slabBytes(),
                             data.values());
 
-            NodeEvents events = openEvents(raftConfig, raft, eviction, data);
+            events = openEvents(raftConfig, data);
             open.add("event journal", events::close);
-            Optional<AccessLog> accessLog = openAccessLog(settings);
+            accessLog = openAccessLog();
             accessLog.ifPresent(log -> open.add("access log", log::close));
 
             RingObserver requests = new RingObserver();
             EdgeObservers observers = observers(requests, events, accessLog);
-            Edge edge =
-                    EdgeLifecycle.open(
-                            settings, config, data, eviction, cluster, catalog, observers);
+            edge = openEdge(config, data, catalog, observers);
+            open.add("edge", this::closeEdge);
 
-            open.add("edge", () -> EdgeLifecycle.close(edge, eviction));
-
-            EdgeMembership membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
+            membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
 
             // Applies the purges that the slab has missed.
-            ClusterTokens tokens = new ClusterTokens(raft, edge.accessControl().tokens());
-            CacheUpdates updates =
-                    new CacheUpdates(
-                            cluster,
-                            membership,
-                            edge,
-                            (index, purge, found) -> {
-                                tokens.purged(purge);
-                                events.purged(index, purge, found);
-                            });
-            startRaft(settings, raft, events.raftListener(onFailure), updates);
+            tokens = new ClusterTokens(raft, edge.accessControl().tokens());
+            CacheUpdates updates = new CacheUpdates(cluster, membership, edge, this::purged);
+            startRaft(events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
-            open.add("lease", () -> EdgeLifecycle.returnLease(raft));
+            open.add("lease", this::returnLease);
 
-            CertificateManager certificateManager =
-                    new CertificateManager(raft, data.tls(), Clock.systemUTC());
+            certificateManager = new CertificateManager(raft, data.tls(), Clock.systemUTC());
             open.add("certificate manager", certificateManager::close);
-            Sites sites = new Sites(edge, certificateManager, data);
-            EdgeLifecycle.awaitLease(edge, cluster, sites, settings);
+            awaitLease();
 
-            PredictionService prediction =
-                    startPrediction(settings, data, edge, requests, raft, events);
+            PredictionService prediction = startPrediction(data, requests);
             open.add("prediction", prediction::close);
-            Optional<TrainingScheduler> training =
-                    startTraining(settings, data, edge, raft, prediction);
+            Optional<TrainingScheduler> training = startTraining(data, prediction);
             training.ifPresent(scheduler -> open.add("training", scheduler::close));
-            startEvictionTrainer(settings, data, eviction)
+            startEvictionTrainer(data)
                     .ifPresent(trainer -> open.add("eviction training", trainer::close));
 
-            NodeMetrics metrics =
+            metrics =
                     new NodeMetrics(
                             edge,
                             raft,
@@ -166,9 +174,9 @@ record Node(
                             RaftSettings.expectsPeers(settings),
                             data.path(),
                             data.history());
-            ClusterConfig clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
+            clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
 
-            OperatorHandler operators =
+            operators =
                     new OperatorHandler(
                             edge,
                             raft,
@@ -179,7 +187,10 @@ record Node(
                             settings::parseClusterOrigins,
                             training,
                             data.path());
-            edge.listen(sites.routesOf(settings.origins()), certificates.own(), operators);
+            edge.listen(
+                    wasConfigured ? settings.routes() : Routes.PENDING,
+                    certificates.own(),
+                    operators);
             edge.startReporting();
             prediction.followCluster();
 
@@ -187,35 +198,89 @@ record Node(
             open.add("metrics", metrics::close);
             open.add("events", events::stop);
 
-            Node node =
-                    new Node(
-                            settings,
-                            eviction,
-                            edge,
-                            raft,
-                            cluster,
-                            membership,
-                            certificateManager,
-                            sites,
-                            clusterConfig,
-                            tokens,
-                            operators,
-                            events,
-                            metrics,
-                            accessLog,
-                            new Closers());
-            node.publish(settings.origins(), certificates.own());
-
-            open.moveTo(node.parts());
-            return node;
+            publish(settings.origins(), certificates.own());
+            open.moveTo(parts);
         }
     }
 
-    private static NodeEvents openEvents(
-            ClusterServerConfig config,
-            ClusterServer raft,
-            EvictionManager eviction,
-            DataDirectory data)
+    private Edge openEdge(
+            EdgeConfig config, DataDirectory data, RaftCatalog catalog, EdgeObservers observers)
+            throws StartException {
+        SlabConfig slab = SlabConfig.of(data.slabFile(), settings.slabBytes());
+        String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", ""); // as OpenSSL
+        OriginOptions origins =
+                OriginOptions.defaults()
+                        .withAuthorities(
+                                authorities.isEmpty() ? List.of() : List.of(Path.of(authorities)));
+        try {
+            Edge opened =
+                    Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
+            report(opened.recovery());
+            return opened;
+        } catch (IOException e) {
+            throw new StartException(
+                    "cannot open the slab: " + DataDirectory.reason(e),
+                    "see --slab-size and --data-dir",
+                    e);
+        }
+    }
+
+    private static void report(RecoveryReport found) {
+        switch (found.outcome()) {
+            case CREATED -> LOG.info("created a new slab");
+            case RECREATED -> LOG.warn("starting with an empty slab: {}", found.detail());
+            case RECOVERED ->
+                    LOG.info(
+                            "recovered {} objects from the slab in {} ms; dropped {} torn, {}"
+                                    + " superseded, {} overlapping",
+                            found.objects(),
+                            found.duration().toMillis(),
+                            found.torn(),
+                            found.superseded(),
+                            found.overlapping());
+        }
+    }
+
+    private void closeEdge() throws IOException {
+        edge.close();
+        eviction.save();
+    }
+
+    /**
+     * Waits briefly for a lease if one is likely, so that the first requests get the latest
+     * configuration and can be served from the cache.
+     */
+    private void awaitLease() {
+        if (!wasConfigured && !RaftSettings.isAlone(settings)) {
+            return;
+        }
+        if (!cluster.awaitLease(wasConfigured ? LEASE_WAIT : FIRST_LEASE_WAIT)) {
+            LOG.info(
+                    cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE)
+                            ? "no lease yet: cached responses are served for stale-when-partitioned"
+                            : "no lease yet: cached responses are fetched again");
+        }
+    }
+
+    /** Returns the lease of a node that stops, so that no purge waits for it. */
+    private void returnLease() {
+        try {
+            raft.returnLease().get(LEASE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException _) {
+            LOG.warn(
+                    "the leader did not confirm the return of the lease: purges may be pending"
+                            + " until this node is back or fenced");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void purged(long index, Purge purge, int found) {
+        tokens.purged(purge);
+        events.purged(index, purge, found);
+    }
+
+    private NodeEvents openEvents(ClusterServerConfig config, DataDirectory data)
             throws StartException {
         return DataDirectory.expendable(
                 "the event journal",
@@ -223,15 +288,9 @@ record Node(
                 () -> NodeEvents.open(config, raft, eviction, data.events(), Clock.systemUTC()));
     }
 
-    private static PredictionService startPrediction(
-            Settings settings,
-            DataDirectory data,
-            Edge edge,
-            RingObserver requests,
-            ClusterServer raft,
-            NodeEvents events)
+    private PredictionService startPrediction(DataDirectory data, RingObserver requests)
             throws StartException {
-        Optional<SampledRecorder> week = openWeek(settings, data);
+        Optional<SampledRecorder> week = openWeek(data);
         return DataDirectory.expendable(
                 "the access record",
                 data.record(),
@@ -247,8 +306,7 @@ record Node(
                                 events));
     }
 
-    private static Optional<SampledRecorder> openWeek(Settings settings, DataDirectory data)
-            throws StartException {
+    private Optional<SampledRecorder> openWeek(DataDirectory data) throws StartException {
         if (settings.eviction() != Eviction.PPO) {
             return Optional.empty();
         }
@@ -259,12 +317,8 @@ record Node(
                         () -> SampledRecorder.open(data.week())));
     }
 
-    private static Optional<TrainingScheduler> startTraining(
-            Settings settings,
-            DataDirectory data,
-            Edge edge,
-            ClusterServer raft,
-            PredictionService prediction) {
+    private Optional<TrainingScheduler> startTraining(
+            DataDirectory data, PredictionService prediction) {
         ModelPublisher publisher = new ModelPublisher(edge::address, data.token(), raft);
         NodeHost host = new NodeHost(raft, prediction, publisher);
         return settings.training()
@@ -272,8 +326,7 @@ record Node(
                         TrainingScheduler.start(options, data.record(), data.models(), host));
     }
 
-    private static Optional<EvictionTrainer> startEvictionTrainer(
-            Settings settings, DataDirectory data, EvictionManager eviction) {
+    private Optional<EvictionTrainer> startEvictionTrainer(DataDirectory data) {
         return settings.training()
                 .filter(_ -> settings.eviction() == Eviction.PPO)
                 .map(options ->
@@ -284,7 +337,7 @@ record Node(
                                 eviction.scheduleFile()));
     }
 
-    private static Optional<AccessLog> openAccessLog(Settings settings) throws StartException {
+    private Optional<AccessLog> openAccessLog() throws StartException {
         if (settings.accessLog().isEmpty()) {
             return Optional.empty();
         }
@@ -306,9 +359,7 @@ record Node(
                 accessLog.<ResponseListener>map(log -> log).orElse(ResponseListener.NONE));
     }
 
-    private static void startRaft(
-            Settings settings, ClusterServer raft, ClusterListener listener, CacheListener cache)
-            throws StartException {
+    private void startRaft(ClusterListener listener, CacheListener cache) throws StartException {
         try {
             raft.start(listener, cache);
         } catch (StorageException | FileSystemException e) {
@@ -319,7 +370,7 @@ record Node(
     }
 
     /** Shows the routes to operators, and this edge's address and key to its peers. */
-    private void publish(Origins origins, ServerCertificate certificate) {
+    void publish(Origins origins, ServerCertificate certificate) {
         operators.replaceOrigins(origins);
         events.routes(origins.routes());
         membership.announce(
@@ -327,39 +378,15 @@ record Node(
                 Set.of(certificate.fingerprint(), certificate.peerKey().fingerprint()));
     }
 
-    @Override
-    public InetSocketAddress address() {
-        return edge.address();
-    }
-
-    @Override
-    public void reload(Origins origins, ServerCertificates certificates, PortSecurity security)
-            throws IOException {
-        Routes routes = origins.routes();
-        sites.replace(origins, certificates, security.secret());
-        cluster.setRoutes(routes);
-        publish(origins, certificates.own());
-        raft.replaceSecurity(security);
-        accessLog.ifPresent(AccessLog::reopen);
-
-        metrics.health().reloaded();
-        events.reloaded(routes.all().size() + " routes, certificate and secret");
-        operators.reloads().succeeded(needsRestart(origins));
-    }
-
-    @Override
-    public boolean needsRestart(Origins origins) {
-        return sites.needsRestart(origins);
-    }
-
-    @Override
-    public boolean wasConfigured() {
-        return sites.wasConfigured();
-    }
-
-    @Override
-    public void open(Origins origins, ServerCertificates certificates) throws IOException {
-        sites.open(origins, certificates, raft.security().secret());
+    /**
+     * Makes {@code /health} return 200, and lets the next start open the sites without a leader.
+     */
+    void markReady() {
+        try {
+            Files.write(configured, new byte[0]);
+        } catch (IOException e) {
+            LOG.warn("the next start may need a leader: {}", DataDirectory.reason(e));
+        }
         operators.ready(this::obstacle);
     }
 
@@ -373,75 +400,25 @@ record Node(
                 : "";
     }
 
-    @Override
-    public void watch(Runnable listener) {
-        cluster.configGate()
-                .follow(() -> {
-                    tokens.refresh();
-                    listener.run();
-                });
-        tokens.refresh();
-        operators.reloads().watch(listener);
-    }
-
-    @Override
-    public long pendingChange() {
-        return cluster.configGate().pending();
-    }
-
-    @Override
-    public void enforced(long change) {
-        cluster.configGate().enforced(change);
-    }
-
-    @Override
-    public boolean hasReloadRequest() {
-        return operators.reloads().take();
-    }
-
-    @Override
-    public boolean copyCertificates(Origins origins) throws IOException, InterruptedException {
-        Acme acme = origins.acme();
-        return acme != null
-                && cluster.configGate().isCaughtUp()
-                && certificateManager.copy(acme, raft.security().secret());
-    }
-
-    @Override
-    public void reloadFailed(List<String> errors) {
-        metrics.health().reloadFailed(errors.getFirst());
-        events.reloadFailed(errors.getFirst());
-        operators.reloads().failed(errors);
-    }
-
-    @Override
-    public ClusterConfig.Version clusterConfig() throws IOException, InterruptedException {
-        return sharedConfig.current();
-    }
-
-    @Override
-    public void reportClusterConfig(long version, String problem) {
-        sharedConfig.report(version, problem);
-    }
-
-    @Override
-    public void announceStop() {
+    /** Makes {@code /health} return 503 from now on. Everything else keeps working. */
+    void announceStop() {
         operators.draining();
         events.endReaders();
         membership.announceShutdown();
     }
 
-    @Override
-    public boolean drain(Duration atMost) {
-        return edge.drain(atMost);
-    }
-
-    @Override
-    public void checkpoint() {
-        sharedConfig.repeatReport();
+    /**
+     * Saves state that speeds up the next start, and repeats lost reports; called every few
+     * seconds.
+     */
+    void checkpoint() {
+        clusterConfig.repeatReport();
         eviction.saveIfDue();
     }
 
+    /**
+     * Stops what uses the cache, then aborts the remaining requests and closes the slab cleanly.
+     */
     @Override
     public void close() throws IOException {
         parts.close();

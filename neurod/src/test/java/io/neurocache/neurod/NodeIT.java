@@ -90,7 +90,7 @@ class NodeIT {
     /** Runs a node that is to stop as soon as it has started. */
     private void run() throws Exception {
         Settings settings = Settings.read(new Arguments(options, Map.of()));
-        Daemon daemon = new Daemon(settings, Node::start, Clock.systemUTC(), new SecureRandom());
+        Daemon daemon = new Daemon(settings, Node::new, Clock.systemUTC(), new SecureRandom());
         daemon.requestStop();
         daemon.run();
     }

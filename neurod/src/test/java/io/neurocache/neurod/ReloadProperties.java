@@ -84,7 +84,8 @@ final class ReloadProperties {
                     "MII",
                     "\n\n");
 
-    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(Daemon.class);
+    private static final Logger LOGGER =
+            (Logger) LoggerFactory.getLogger(Daemon.class.getPackageName());
     private static final BlockingQueue<ILoggingEvent> OUTCOMES = new ArrayBlockingQueue<>(1000);
 
     // Set before the first try.
@@ -175,7 +176,7 @@ final class ReloadProperties {
         LOGGER.addAppender(OUTCOME_LISTENER);
         LOGGER.setAdditive(false);
         Settings settings = Settings.read(new Arguments(flags, Map.of()));
-        daemon = new Daemon(settings, Node::start, Clock.systemUTC(), new SecureRandom());
+        daemon = new Daemon(settings, Node::new, Clock.systemUTC(), new SecureRandom());
         life =
                 new FutureTask<>(() -> {
                     daemon.run();

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Ports for processes that start later. They are below the range from which the system gives ports
  * to other sockets in the meantime. Safe from any thread.
  */
-final class FreePorts {
+public final class FreePorts {
     private static final int FIRST = 10_000;
     private static final int COUNT = 8_000;
     private static final AtomicInteger NEXT =
@@ -19,7 +19,7 @@ final class FreePorts {
     private FreePorts() {}
 
     /** Returns a port that is free on all addresses, and that no recent call has returned. */
-    static int next() throws IOException {
+    public static int next() throws IOException {
         for (int tries = 1; ; tries++) {
             try (ServerSocket free = new ServerSocket(FIRST + NEXT.getAndIncrement() % COUNT)) {
                 return free.getLocalPort();

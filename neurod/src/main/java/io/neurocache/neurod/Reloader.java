@@ -1,0 +1,328 @@
+package io.neurocache.neurod;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.base.AtomicFiles;
+import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.neurod.accesslog.AccessLog;
+import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.cluster.ConfigGate;
+import io.neurocache.neurod.config.Acme;
+import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.Option;
+import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.config.OriginsFile;
+import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.config.StartException;
+import io.neurocache.raft.auth.PortSecurity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a running node's routes, certificates and secret up to date, and opens its sites.
+ *
+ * <p>Once an operator has applied an origins.yaml to the cluster, it replaces the files of this
+ * node. A node without the cluster's configuration serves no sites, because its own origins.yaml
+ * may lack a rule such as {@code deny}. A change that cannot be used changes nothing.
+ */
+final class Reloader {
+    private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
+    private static final String INTERNAL_ERROR = "internal error; see the log of this node";
+
+    private final Settings settings;
+    private final Node node;
+    private final ConfigGate gate;
+    private final CertificateLoader loader;
+
+    // What the node uses.
+    private Origins origins;
+    private ServerCertificates certificates;
+
+    /** The bound listeners of the sites; null until they are open. */
+    private @Nullable List<Listener> listeners;
+
+    /** The last seen origins.yaml of the cluster. */
+    private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
+
+    /** The number of the version in use; that of {@link #shared} unless this node cannot use it. */
+    private long activeVersion;
+
+    /** Whether the last change in the log has been looked at, with all certificates. */
+    private boolean hasFollowed;
+
+    private boolean isCaughtUp;
+
+    /** Reads the certificates of the node and its sites, and renews those that it issues itself. */
+    @FunctionalInterface
+    interface CertificateLoader {
+        ServerCertificates load(Origins origins) throws IOException;
+    }
+
+    /**
+     * Starts to follow the cluster. From now on no new lease counts until {@link #update} has
+     * enforced the changes before it.
+     *
+     * @param certificates those that the node has started with
+     * @param onChange runs when {@link #update} has work to do; on any thread, must not block
+     */
+    Reloader(
+            Settings settings,
+            Node node,
+            ServerCertificates certificates,
+            CertificateLoader loader,
+            Runnable onChange) {
+        this.settings = settings;
+        this.node = node;
+        this.gate = node.cluster.configGate();
+        this.loader = loader;
+        this.origins = settings.origins();
+        this.certificates = certificates;
+        gate.follow(() -> {
+            node.tokens.refresh();
+            onChange.run();
+        });
+        node.tokens.refresh();
+        node.operators.reloads().watch(onChange);
+    }
+
+    /** Activates a change in the log, or repeats the last attempt if that failed. */
+    void update() throws InterruptedException {
+        long change = gate.pending();
+        if (change != ConfigGate.NONE) {
+            isCaughtUp = true;
+            try {
+                followCluster();
+            } finally {
+                gate.enforced(change);
+            }
+        } else if (!hasFollowed) {
+            followCluster();
+        }
+    }
+
+    private void followCluster() throws InterruptedException {
+        if (!isCaughtUp) {
+            return;
+        }
+        hasFollowed = false;
+        try {
+            ClusterConfig.Version next = node.clusterConfig.current();
+            // Also if it is the same as before a restart: an operator may have changed the copy.
+            if (next.number() > 0 && next.number() != shared.number()) {
+                shared = next;
+                useShared();
+            }
+            if (copyCertificates(origins)) {
+                renew();
+            }
+            hasFollowed = true;
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot copy the configuration and certificates of the cluster, retrying: {}",
+                    e.getMessage());
+        }
+    }
+
+    /** Uses the origins.yaml that an operator has applied to the whole cluster. */
+    private void useShared() throws InterruptedException {
+        String problem;
+        try {
+            Origins next = settings.parseClusterOrigins(shared.text());
+            copyCertificates(next);
+            replace(next, loader.load(next), settings.raftSecurity().read());
+            if (isCopyChanged()) {
+                LOG.warn(
+                        "undoing the changes in {}: it is a copy of the file that all nodes use",
+                        settings.clusterOrigins());
+            }
+            // Only its owner may read it: it may have passwords.
+            AtomicFiles.writeSecret(settings.clusterOrigins(), shared.stored().getBytes(UTF_8));
+            activeVersion = shared.number();
+            node.clusterConfig.report(
+                    shared.number(),
+                    needsRestart(next) ? "restart it to change its listeners" : "");
+            LOG.info("using version {} of the cluster's origins.yaml", shared.number());
+            return;
+        } catch (ConfigException | IOException e) {
+            problem = String.valueOf(e.getMessage());
+            LOG.warn("cannot use the cluster's origins.yaml, keeping the old one: {}", problem);
+        } catch (RuntimeException | Error e) {
+            problem = INTERNAL_ERROR;
+            LOG.error("cannot use the cluster's origins.yaml, keeping the old one", e);
+        }
+        failed(List.of(problem));
+        node.clusterConfig.report(shared.number(), problem);
+    }
+
+    /** Reads all files again. */
+    void reload() throws InterruptedException {
+        try {
+            Origins next = readOrigins();
+            PortSecurity security = settings.raftSecurity().read();
+            String rejection = settings.reject(next);
+            if (!rejection.isEmpty()) {
+                throw new IOException(rejection);
+            }
+            if (needsRestart(next)) {
+                LOG.warn("the public listeners have changed: restart neurod to use the new ones");
+            }
+            copyCertificates(next);
+            replace(next, loader.load(next), security);
+            activeVersion = shared.number();
+            if (shared.number() > 0) {
+                node.clusterConfig.report(shared.number(), ignoredChanges());
+            }
+        } catch (ConfigException e) {
+            e.errors().forEach(error -> LOG.warn("reload failed: {}", error));
+            LOG.warn("reload failed, keeping the old configuration");
+            failed(e.errors());
+        } catch (IOException e) {
+            LOG.warn("reload failed, keeping the old configuration: {}", e.getMessage());
+            failed(List.of(String.valueOf(e.getMessage())));
+        } catch (RuntimeException | Error e) {
+            LOG.error("reload failed with an internal error, keeping the old configuration", e);
+            failed(List.of(INTERNAL_ERROR));
+        }
+        // A new secret may decrypt more certificates.
+        followCluster();
+    }
+
+    private Origins readOrigins() throws ConfigException {
+        if (shared.number() > 0) {
+            return settings.parseClusterOrigins(shared.text());
+        }
+        Path copy = settings.clusterOrigins();
+        @Nullable Path file = Files.exists(copy) ? copy : settings.originsFile();
+        return file == null ? origins : OriginsFile.read(file);
+    }
+
+    /**
+     * Returns which file of this node has other content than the one that all nodes use, for
+     * operators who expect a reload to read it; empty if there is none.
+     */
+    private String ignoredChanges() throws IOException {
+        @Nullable Path own = settings.originsFile();
+        boolean isOther =
+                own != null && Files.exists(own) && !Files.readString(own).equals(shared.text());
+        @Nullable Path ignored = isCopyChanged() ? settings.clusterOrigins() : isOther ? own : null;
+        if (ignored == null) {
+            return "";
+        }
+        LOG.warn(
+                "ignoring the changes in {}, because all nodes use one file: neuroctl config apply"
+                        + " {}",
+                ignored,
+                ignored);
+        return "it ignores the changes in " + ignored;
+    }
+
+    /** Returns whether this node's copy of the cluster's version was changed. */
+    private boolean isCopyChanged() throws IOException {
+        Path copy = settings.clusterOrigins();
+        String text = Files.exists(copy) ? Files.readString(copy) : "";
+        return ClusterConfig.Version.parse(text).number() == shared.number()
+                && !text.equals(shared.stored());
+    }
+
+    /**
+     * Renews the certificates that this node issues itself if they expire soon, and reads the files
+     * of the others again.
+     */
+    void renew() {
+        try {
+            ServerCertificates next = loader.load(origins);
+            if (!next.equals(certificates)) {
+                replace(origins, next, settings.raftSecurity().read());
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Writes the cluster's certificates for some sites to files. Returns whether one has changed.
+     */
+    private boolean copyCertificates(Origins sites) throws IOException, InterruptedException {
+        Acme acme = sites.acme();
+        return acme != null
+                && gate.isCaughtUp()
+                && node.certificateManager.copy(acme, node.raft.security().secret());
+    }
+
+    /**
+     * Applies a configuration to future requests and connections. If it throws, nothing has
+     * changed.
+     */
+    private void replace(Origins next, ServerCertificates nextCertificates, PortSecurity security)
+            throws IOException {
+        Routes routes = next.routes();
+        node.edge.replace(
+                node.wasConfigured || isOpen() ? routes : Routes.PENDING, nextCertificates);
+        origins = next;
+        certificates = nextCertificates;
+        if (isOpen()) {
+            node.certificateManager.configure(next.acme(), security.secret());
+        }
+        node.cluster.setRoutes(routes);
+        node.publish(next, certificates.own());
+        node.raft.replaceSecurity(security);
+        node.accessLog.ifPresent(AccessLog::reopen);
+        node.metrics.health().reloaded();
+        node.events.reloaded(routes.all().size() + " routes, certificate and secret");
+        node.operators.reloads().succeeded(needsRestart(next));
+        LOG.info(
+                "active configuration: {} routes{}, certificate valid until {}",
+                routes.all().size(),
+                next.file().isEmpty() ? "" : " from " + next.file(),
+                certificates.own().expiresAt());
+    }
+
+    private void failed(List<String> errors) {
+        node.metrics.health().reloadFailed(errors.getFirst());
+        node.events.reloadFailed(errors.getFirst());
+        node.operators.reloads().failed(errors);
+    }
+
+    private boolean needsRestart(Origins next) {
+        return listeners != null && !listeners.equals(next.listeners());
+    }
+
+    /** Returns whether the sites are served. */
+    boolean isOpen() {
+        return listeners != null;
+    }
+
+    /**
+     * Starts to serve the sites and makes {@code /health} return 200, once this or an earlier
+     * process has the cluster's configuration.
+     *
+     * @throws StartException if a listener cannot be bound
+     */
+    void openIfConfigured() throws StartException {
+        boolean isCurrent = hasFollowed && activeVersion == shared.number();
+        if (isOpen() || !(isCurrent || node.wasConfigured)) {
+            return;
+        }
+        try {
+            node.edge.replace(origins.routes(), certificates);
+            if (!origins.listeners().isEmpty()) {
+                List<String> bound =
+                        node.edge.listenForSites(
+                                origins.listeners(), certificates, node.certificateManager);
+                LOG.info("sites are served on {}", String.join(", ", bound));
+            }
+        } catch (IOException e) {
+            throw BindErrors.of(settings.listen(), Option.EDGE_LISTEN, e);
+        }
+        listeners = origins.listeners();
+        node.certificateManager.configure(origins.acme(), node.raft.security().secret());
+        node.markReady();
+    }
+}

@@ -1,0 +1,499 @@
+package io.neurocache.neurod;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.neurocache.base.Check;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.server.ListenException;
+import io.neurocache.edge.testing.Await;
+import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.cluster.ConfigGate;
+import io.neurocache.neurod.config.Arguments;
+import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.Option;
+import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.process.FreePorts;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** The life of a node in this process: its start, reloads, the cluster's configuration, its end. */
+@Isolated("reads the log of the process")
+@Timeout(120)
+final class DaemonIT {
+    private static final String ONE_ROUTE = "origins: [{ pattern: '**', origin: 'http://a' }]";
+    private static final String TWO_ROUTES =
+            "origins: [{ pattern: a, origin: 'http://a' }, { pattern: b, origin: 'http://b' }]";
+
+    @TempDir Path directory;
+
+    private final Map<Option, List<String>> options = new EnumMap<>(Option.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private final Logger logger = (Logger) LoggerFactory.getLogger(Daemon.class.getPackageName());
+
+    @BeforeEach
+    void captureLog() throws Exception {
+        writeOrigins(ONE_ROUTE);
+        set(Option.DATA_DIR, directory.resolve("data"));
+        set(Option.ORIGINS, directory.resolve("origins.yaml"));
+        set(Option.SLAB_SIZE, "8m");
+        set(Option.EDGE_LISTEN, "127.0.0.1:0");
+        set(Option.RAFT_LISTEN, "127.0.0.1:0");
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+    }
+
+    @AfterEach
+    void releaseLog() {
+        logger.detachAppender(log);
+    }
+
+    private void writeOrigins(String text) throws IOException {
+        Files.writeString(directory.resolve("origins.yaml"), text);
+    }
+
+    private void set(Option option, Object value) {
+        options.put(option, List.of(value.toString()));
+    }
+
+    private Settings settings() throws ConfigException {
+        return Settings.read(new Arguments(options, Map.of()));
+    }
+
+    /** Makes the next nodes members of a cluster of two. */
+    private void writeTwoNodes() throws IOException {
+        String node = "{ id: %d, raft: '127.0.0.1:%d' }";
+        String text =
+                "nodes: ["
+                        + node.formatted(1, FreePorts.next())
+                        + ", "
+                        + node.formatted(2, FreePorts.next())
+                        + "]";
+        set(Option.CONFIG, Files.writeString(directory.resolve("nodes.yaml"), text));
+        options.remove(Option.RAFT_LISTEN);
+    }
+
+    private Running start(int id) throws Exception {
+        set(Option.ID, id);
+        set(Option.DATA_DIR, directory.resolve("data" + id));
+        return start();
+    }
+
+    private Running start() throws Exception {
+        return new Running(Node::new, Clock.systemUTC());
+    }
+
+    /** Starts a new node whose log has a configuration before the daemon looks at it. */
+    private Running startWithClusterConfig(String text) throws Exception {
+        Daemon.Starter starter =
+                (settings, config, certificates, data, onFailure) -> {
+                    Node node = new Node(settings, config, certificates, data, onFailure);
+                    apply(node, text);
+                    return node;
+                };
+        return new Running(starter, Clock.systemUTC());
+    }
+
+    private static void apply(Node node, String text) {
+        assertDoesNotThrow(() ->
+                node.clusterConfig
+                        .apply(text, node.clusterConfig.current().number())
+                        .orElseThrow());
+    }
+
+    /** A daemon on a thread of its own, which has started. */
+    private final class Running implements AutoCloseable {
+        final Daemon daemon;
+        final Node node;
+        private final FutureTask<Boolean> life;
+
+        Running(Daemon.Starter starter, Clock clock) throws Exception {
+            CompletableFuture<Node> started = new CompletableFuture<>();
+            Daemon.Starter watched =
+                    (settings, config, certificates, data, onFailure) -> {
+                        started.complete(
+                                starter.start(settings, config, certificates, data, onFailure));
+                        return started.join();
+                    };
+            daemon = new Daemon(settings(), watched, clock, new SecureRandom());
+            life =
+                    new FutureTask<>(() -> {
+                        daemon.run();
+                        return true;
+                    });
+            Thread.ofPlatform().name("daemon").start(life);
+            Await.until(() -> daemon.hasStarted() || life.isDone(), log.list::toString);
+            if (life.isDone()) {
+                life.get();
+            }
+            node = started.join();
+        }
+
+        int routes() {
+            return node.edge.routes().list().size();
+        }
+
+        boolean servesSites() {
+            return !node.edge.routes().equals(Routes.PENDING);
+        }
+
+        String awaitReloadError() {
+            Await.until(
+                    () -> !node.metrics.health().reload().error().isEmpty(), log.list::toString);
+            return node.metrics.health().reload().error();
+        }
+
+        /** Waits until node 1 has reported what it did with a version. */
+        void awaitReport(long version, String problem) {
+            Await.until(
+                    () -> Map.of(1, problem).equals(reports(version)),
+                    () -> reports(version).toString());
+        }
+
+        private Map<Integer, String> reports(long version) {
+            return assertDoesNotThrow(() ->
+                    node.clusterConfig.awaitNodes(
+                            version, new TreeSet<>(List.of(1)), Duration.ZERO));
+        }
+
+        @Override
+        public void close() {
+            daemon.requestStop();
+            assertDoesNotThrow(() -> life.get(60, TimeUnit.SECONDS));
+        }
+    }
+
+    private Daemon daemon(Daemon.Starter starter) throws ConfigException {
+        return new Daemon(settings(), starter, Clock.systemUTC(), new SecureRandom());
+    }
+
+    private boolean logged(String part) {
+        return log.list.stream().anyMatch(e -> e.getFormattedMessage().contains(part));
+    }
+
+    @Test
+    void usesAndStoresTheOriginsOfTheCluster() throws Exception {
+        try (Running running = start()) {
+            apply(running.node, TWO_ROUTES);
+            running.awaitReport(1, "");
+            assertEquals(2, running.routes());
+            assertEquals(2, settings().routes().list().size(), "the next start uses them");
+
+            apply(running.node, "origins: 5");
+            running.awaitReport(
+                    2, "origins.yaml:1:10: origins must be a list of routes, not the number \"5\"");
+            assertEquals(2, running.routes());
+            assertEquals(2, settings().routes().list().size());
+        }
+    }
+
+    @Test
+    void aNewNodeOpensItsSitesWithTheConfigurationOfTheCluster() throws Exception {
+        try (Running running = startWithClusterConfig(TWO_ROUTES)) {
+            assertEquals(2, running.routes());
+            ConfigGate gate = running.node.cluster.configGate();
+            Await.until(() -> gate.pending() == ConfigGate.NONE, () -> "not enforced");
+        }
+    }
+
+    @Test
+    void aNewNodeOpensNoSitesIfItCannotUseTheConfiguration() throws Exception {
+        try (Running running = startWithClusterConfig("origins: 5")) {
+            running.daemon.requestReload();
+            Await.until(() -> logged("reload failed"), log.list::toString);
+            assertFalse(running.servesSites());
+        }
+    }
+
+    @Test
+    void aNewNodeOpensNoSitesWithoutALease() throws Exception {
+        writeTwoNodes();
+        try (Running running = start(1)) {
+            running.daemon.requestReload();
+            Await.until(() -> logged("active configuration"), log.list::toString);
+            assertFalse(running.servesSites());
+        }
+    }
+
+    @Test
+    void aRestartedNodeWithoutALeaseIgnoresTheOlderConfigurationInItsLog() throws Exception {
+        writeTwoNodes();
+        try (Running _ = start(2);
+                Running first = start(1)) {
+            Await.until(first::servesSites, log.list::toString);
+            apply(first.node, TWO_ROUTES);
+            first.awaitReport(1, "");
+        }
+        ClusterConfig.Version later = new ClusterConfig.Version(2, Instant.EPOCH, ONE_ROUTE);
+        Files.writeString(settings().clusterOrigins(), later.stored());
+
+        try (Running alone = start(1)) {
+            assertEquals(1, alone.routes());
+        }
+    }
+
+    @Test
+    void aReloadSaysWhichChangesItIgnores() throws Exception {
+        try (Running running = startWithClusterConfig(ONE_ROUTE)) {
+            for (Path changed :
+                    List.of(directory.resolve("origins.yaml"), settings().clusterOrigins())) {
+                String before = Files.readString(changed);
+                Files.writeString(changed, before.replace(ONE_ROUTE, TWO_ROUTES));
+
+                running.daemon.requestReload();
+
+                running.awaitReport(1, "it ignores the changes in " + changed);
+                assertEquals(1, running.routes());
+                assertTrue(logged("neuroctl config apply " + changed));
+                Files.writeString(changed, before);
+            }
+        }
+    }
+
+    @Test
+    void aChangedCopyOfTheClustersOriginsIsReplacedAfterARestart() throws Exception {
+        startWithClusterConfig(ONE_ROUTE).close();
+        Path copy = settings().clusterOrigins();
+        String stored = Files.readString(copy);
+        Files.writeString(copy, stored.replace(ONE_ROUTE, TWO_ROUTES));
+
+        try (Running running = start()) {
+            Await.until(() -> running.routes() == 1, log.list::toString);
+        }
+
+        assertEquals(stored, Files.readString(copy));
+        assertTrue(logged("undoing the changes in " + copy));
+    }
+
+    @Test
+    void theFileOfAllNodesNeedsAbsolutePaths() throws Exception {
+        ConfigException e =
+                assertThrows(
+                        ConfigException.class,
+                        () ->
+                                settings()
+                                        .parseClusterOrigins(
+                                                "sites: [{ hosts: a.example, origin: http://a,"
+                                                        + " cert: tls/a.pem }]"));
+        assertTrue(
+                e.errors().getFirst().contains("must be an absolute path, such as /etc/neurocache"),
+                e::getMessage);
+    }
+
+    @Test
+    void stopsGracefully() throws Exception {
+        try (Running running = start()) {
+            running.daemon.requestStop();
+        }
+
+        assertTrue(logged("ready on http://127.0.0.1:"));
+        assertTrue(log.list.stream().anyMatch(e -> e.getFormattedMessage().equals("stopped")));
+    }
+
+    @Test
+    void stopsGracefullyWithAnErrorIfRaftFails() throws Exception {
+        Daemon daemon =
+                daemon((settings, config, certificates, data, onFailure) -> {
+                    onFailure.accept("disk failure");
+                    return new Node(settings, config, certificates, data, onFailure);
+                });
+
+        StartException exception = assertThrows(StartException.class, daemon::run);
+
+        assertEquals("Raft stopped: disk failure", exception.getMessage());
+        assertTrue(
+                log.list.stream()
+                        .anyMatch(e ->
+                                e.getLevel() == Level.ERROR
+                                        && e.getFormattedMessage().endsWith("disk failure")));
+        assertFalse(logged("stopped"));
+    }
+
+    @Test
+    void preparesEverythingForTheNode() throws Exception {
+        Daemon daemon =
+                daemon((settings, config, certificates, data, onFailure) -> {
+                    assertEquals(settings.limits(), config.limits());
+                    assertEquals(data.path(), config.dataDirectory());
+                    assertTrue(Files.exists(data.tls().resolve("ca.pem")));
+                    assertTrue(config.token().matches(read(data.token())));
+                    assertEquals(1, certificates.own().chain().size());
+                    return new Node(settings, config, certificates, data, onFailure);
+                });
+        daemon.requestStop();
+        daemon.run();
+
+        assertTrue(logged("ready on"));
+    }
+
+    private static String read(Path file) throws IOException {
+        return Files.readString(file).strip();
+    }
+
+    @Test
+    void aReloadAppliesNewRoutes() throws Exception {
+        try (Running running = start()) {
+            writeOrigins(TWO_ROUTES);
+
+            running.daemon.requestReload();
+
+            Await.until(() -> running.routes() == 2, log.list::toString);
+        }
+    }
+
+    @Test
+    void aFailedReloadKeepsTheOldConfigurationAndReportsTheReason() throws Exception {
+        try (Running running = start()) {
+            Routes before = running.node.edge.routes();
+            writeOrigins("origins: [{ pattern: '**', orign: 'http://a' }]");
+
+            running.daemon.requestReload();
+
+            String reason = "origins.yaml:1:28: unknown key \"orign\" (did you mean \"origin\"?)";
+            assertTrue(running.awaitReloadError().contains(reason), log.list::toString);
+            assertEquals(before, running.node.edge.routes());
+            assertTrue(logged(reason));
+            assertTrue(logged("keeping the old configuration"));
+        }
+    }
+
+    @Test
+    void reloadsWhenAnOperatorRequestsItOverHttp() throws Exception {
+        try (Running running = start();
+                HttpClient client = HttpClient.newHttpClient()) {
+            writeOrigins("origins: [{ pattern: '**', orign: 'http://a' }, { pattern: 5 }]");
+            int port = running.node.edge.address().getPort();
+            HttpRequest request =
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/admin/reload"))
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .header(
+                                    "Authorization",
+                                    "Bearer " + read(directory.resolve("data/token")))
+                            .POST(HttpRequest.BodyPublishers.noBody())
+                            .build();
+
+            String errors = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
+
+            assertTrue(errors.contains("/origins.yaml:1:28: unknown key"), errors);
+            assertTrue(errors.contains("/origins.yaml:1:60: "), "all errors: " + errors);
+        }
+    }
+
+    @Test
+    void anInternalErrorInAReloadDoesNotStopTheNode() throws Exception {
+        AtomicBoolean isBroken = new AtomicBoolean();
+        InstantSource time =
+                () -> {
+                    Check.state(!isBroken.getAndSet(false), "the clock is broken");
+                    return Instant.now();
+                };
+        try (Running running = new Running(Node::new, time.withZone(ZoneOffset.UTC))) {
+            isBroken.set(true);
+            running.daemon.requestReload();
+            assertEquals("internal error; see the log of this node", running.awaitReloadError());
+
+            writeOrigins(TWO_ROUTES);
+            running.daemon.requestReload();
+            Await.until(() -> running.routes() == 2, log.list::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Address already in use|address already in use",
+                "bind(..) failed with error(-98): Address already in use|address already in use",
+                "Permission denied|permission denied",
+                "Cannot assign requested address|not an address of this host",
+            })
+    void explainsWhyAPortCannotBeBound(String message, String reason) throws Exception {
+        set(Option.EDGE_LISTEN, "127.0.0.1:8080");
+        Daemon daemon =
+                daemon((_, _, _, _, _) -> {
+                    throw new BindException(message);
+                });
+        StartException exception = assertThrows(StartException.class, daemon::run);
+
+        assertEquals("cannot listen on 127.0.0.1:8080: " + reason, exception.getMessage());
+        assertFalse(exception.hint().isEmpty());
+    }
+
+    @Test
+    void explainsHowToUseThePortsOfWebsites() throws Exception {
+        InetSocketAddress https = new InetSocketAddress("0.0.0.0", 443);
+        Daemon daemon =
+                daemon((_, _, _, _, _) -> {
+                    throw new ListenException("TCP", https, new BindException("Permission denied"));
+                });
+        StartException exception = assertThrows(StartException.class, daemon::run);
+
+        assertEquals("cannot listen on 0.0.0.0:443: permission denied", exception.getMessage());
+        String hint = exception.hint();
+        assertTrue(hint.contains("AmbientCapabilities=CAP_NET_BIND_SERVICE"), hint);
+        assertTrue(hint.contains("\"listen\" in origins.yaml"), hint);
+    }
+
+    @Test
+    void aFailedStartReleasesTheDataDirectory() throws Exception {
+        Daemon failing =
+                daemon((_, _, _, _, _) -> {
+                    throw new IOException("slab");
+                });
+        StartException exception = assertThrows(StartException.class, failing::run);
+        assertEquals("cannot start: slab", exception.getMessage());
+
+        start().close();
+    }
+
+    @Test
+    void doesNotStartWithAnInvalidCertificate() throws Exception {
+        set(Option.TLS_CERT, directory.resolve("origins.yaml"));
+        set(Option.TLS_KEY, directory.resolve("origins.yaml"));
+        Daemon daemon = daemon(Node::new);
+        StartException exception = assertThrows(StartException.class, daemon::run);
+
+        String message = String.valueOf(exception.getMessage());
+        assertTrue(message.contains("no certificate found"), message);
+    }
+}
