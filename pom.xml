@@ -350,7 +350,6 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- For the validator: the same version as jackson-core. -->
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>

@@ -21,4 +21,9 @@ module io.neurocache.cluster {
     exports io.neurocache.cluster.recovery;
     exports io.neurocache.cluster.server;
     exports io.neurocache.cluster.state;
+
+    opens io.neurocache.cluster.protocol to
+            com.fasterxml.jackson.databind;
+    opens io.neurocache.cluster.state to
+            com.fasterxml.jackson.databind;
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 module io.neurocache.raft {
-    requires transitive com.fasterxml.jackson.core;
+    requires transitive com.fasterxml.jackson.databind;
     requires transitive io.netty.buffer;
     requires transitive io.netty.codec;
     requires transitive io.netty.common;
@@ -28,4 +28,7 @@ module io.neurocache.raft {
     exports io.neurocache.raft.store;
     exports io.neurocache.raft.transport;
     exports io.neurocache.raft.wire;
+
+    opens io.neurocache.raft.wire to
+            com.fasterxml.jackson.databind;
 }

@@ -2,9 +2,9 @@ package io.neurocache.neurod.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
+import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.PlacedObject;
@@ -103,8 +103,7 @@ public final class RaftCatalog implements ObjectCatalog {
         try {
             EdgeRequest.Supersede prototype =
                     new EdgeRequest.Supersede(0, member, placed(held), version, members);
-            // Rejects an invalid key before the request is sent.
-            Check.argument(!prototype.purge().names().isEmpty(), "a PUT needs a key");
+
             request =
                     id ->
                             new EdgeRequest.Supersede(

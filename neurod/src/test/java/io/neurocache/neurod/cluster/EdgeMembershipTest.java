@@ -34,7 +34,7 @@ class EdgeMembershipTest {
     private final class Leader extends FakeClusterAccess {
         @Override
         public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
-            announced.add(((EdgeRequest.Announce) request.apply(1)).edge());
+            announced.add(((EdgeRequest.Announce) request.apply(1)).identity());
             callbacks.add(callback);
         }
     }

@@ -89,7 +89,7 @@ class ArchitectureTest {
                         "io.neurocache.raft",
                         "io.neurocache.raft.wire",
                         "io.neurocache.base",
-                        "com.fasterxml.jackson.core..",
+                        "com.fasterxml.jackson..",
                         "java.io",
                         "java.lang..",
                         "java.nio",

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongFunction;
 
 /**
  * A blocking client of the cluster with one request at a time.
@@ -67,10 +68,7 @@ public final class RaftClient implements AutoCloseable {
     /** Sets a key; returns the index of the write in the log. */
     public long put(ByteString key, ByteString value) throws IOException {
         Reply reply = write(writeId -> new KvRequest.Put(nextId(), key, value, writeId));
-        if (reply instanceof Reply.Written(long index)) {
-            return index;
-        }
-        throw requestExecutor.unexpected(reply);
+        return expect(Reply.Written.class, reply).index();
     }
 
     /** Deletes a key; returns whether it existed. */
@@ -106,13 +104,9 @@ public final class RaftClient implements AutoCloseable {
     public Reply.Scanned scan(
             ByteString prefix, ByteString after, int limit, boolean keysOnly, Consistency read)
             throws IOException {
-        Reply reply =
-                requestExecutor.call(
-                        new KvRequest.Scan(nextId(), prefix, after, limit, keysOnly, read), true);
-        if (reply instanceof Reply.Scanned scanned) {
-            return scanned;
-        }
-        throw requestExecutor.unexpected(reply);
+        return call(
+                Reply.Scanned.class,
+                id -> new KvRequest.Scan(id, prefix, after, limit, keysOnly, read));
     }
 
     /**
@@ -124,27 +118,22 @@ public final class RaftClient implements AutoCloseable {
     public Reply.Purged purge(
             EdgeRequest.Purge.Target target, List<ByteString> names, boolean isSoft)
             throws IOException {
-        Reply reply =
-                requestExecutor.call(new EdgeRequest.Purge(nextId(), target, names, isSoft), true);
-        if (reply instanceof Reply.Purged purged) {
-            return purged;
-        }
-        throw requestExecutor.unexpected(reply);
+        return call(Reply.Purged.class, id -> new EdgeRequest.Purge(id, target, names, isSoft));
     }
 
     /** States that a node is dead, so that no purge waits for it. */
     public void fence(int member) throws IOException {
-        callWritten(new LeaseRequest.Fence(nextId(), member));
+        call(Reply.Written.class, id -> new LeaseRequest.Fence(id, member));
     }
 
     /** Drains a member's edge until {@link #undrain}. */
     public void drain(int member) throws IOException {
-        callWritten(new EdgeRequest.Drain(nextId(), member, true));
+        call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, true));
     }
 
     /** Puts a member's edge back into service. */
     public void undrain(int member) throws IOException {
-        callWritten(new EdgeRequest.Drain(nextId(), member, false));
+        call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, false));
     }
 
     /**
@@ -155,15 +144,8 @@ public final class RaftClient implements AutoCloseable {
      * @return the index of the request in the log
      */
     public long prefetch(List<ByteString> names, List<Long> members) throws IOException {
-        return callWritten(new EdgeRequest.Prefetch(nextId(), names, members));
-    }
-
-    private long callWritten(Request request) throws IOException {
-        Reply reply = requestExecutor.call(request, true);
-        if (reply instanceof Reply.Written(long index)) {
-            return index;
-        }
-        throw requestExecutor.unexpected(reply);
+        return call(Reply.Written.class, id -> new EdgeRequest.Prefetch(id, names, members))
+                .index();
     }
 
     /**
@@ -176,31 +158,18 @@ public final class RaftClient implements AutoCloseable {
      */
     public Reply.Entries entries(ByteString prefix, ByteString after, int limit, Consistency read)
             throws IOException {
-        Reply reply =
-                requestExecutor.call(
-                        new EdgeRequest.Entries(nextId(), prefix, after, limit, read), true);
-        if (reply instanceof Reply.Entries entries) {
-            return entries;
-        }
-        throw requestExecutor.unexpected(reply);
+        return call(
+                Reply.Entries.class, id -> new EdgeRequest.Entries(id, prefix, after, limit, read));
     }
 
     /** Returns the status of the first server that responds. */
     public NodeStatus status() throws IOException {
-        Reply reply = requestExecutor.call(new ServerRequest.Status(nextId()), true);
-        if (reply instanceof Reply.Status(NodeStatus status)) {
-            return status;
-        }
-        throw requestExecutor.unexpected(reply);
+        return call(Reply.Status.class, ServerRequest.Status::new).status();
     }
 
     /** Returns the members of the cluster. */
     public List<Reply.Member> members() throws IOException {
-        Reply reply = requestExecutor.call(new ServerRequest.Members(nextId()), true);
-        if (reply instanceof Reply.Members(List<Reply.Member> members)) {
-            return members;
-        }
-        throw requestExecutor.unexpected(reply);
+        return call(Reply.Members.class, ServerRequest.Members::new).members();
     }
 
     /**
@@ -211,7 +180,7 @@ public final class RaftClient implements AutoCloseable {
      */
     public void addVoter(int member, String raft, String edge) throws IOException {
         long end = System.nanoTime() + timeout.toNanos();
-        Request add = new MemberRequest.AddMember(nextId(), member, raft, edge, false);
+        Request add = create(id -> new MemberRequest.AddMember(id, member, raft, edge, false));
         Reply reply = requestExecutor.call(add, false);
         // Servers wait for a few seconds only.
         while (reply instanceof Reply.Failed(ErrorCode code, String _)
@@ -220,22 +189,22 @@ public final class RaftClient implements AutoCloseable {
             Request promote = new MemberRequest.PromoteMember(nextId(), member);
             reply = requestExecutor.call(promote, false);
         }
-        checkDone(reply);
+        expect(Reply.Done.class, reply);
     }
 
     /** Adds a server as a learner, which receives the log but does not vote. */
     public void addLearner(int member, String raft, String edge) throws IOException {
-        callDone(new MemberRequest.AddMember(nextId(), member, raft, edge, true));
+        callOnce(Reply.Done.class, id -> new MemberRequest.AddMember(id, member, raft, edge, true));
     }
 
     /** Promotes a learner to a voter. */
     public void promoteMember(int member) throws IOException {
-        callDone(new MemberRequest.PromoteMember(nextId(), member));
+        callOnce(Reply.Done.class, id -> new MemberRequest.PromoteMember(id, member));
     }
 
     /** Removes a server from the cluster. */
     public void removeMember(int member) throws IOException {
-        callDone(new MemberRequest.RemoveMember(nextId(), member));
+        callOnce(Reply.Done.class, id -> new MemberRequest.RemoveMember(id, member));
     }
 
     /**
@@ -245,7 +214,7 @@ public final class RaftClient implements AutoCloseable {
      *     up-to-date member
      */
     public void transferLeader(int member) throws IOException {
-        callDone(new MemberRequest.TransferLeader(nextId(), member));
+        callOnce(Reply.Done.class, id -> new MemberRequest.TransferLeader(id, member));
     }
 
     /**
@@ -255,11 +224,7 @@ public final class RaftClient implements AutoCloseable {
     public long snapshot() throws IOException {
         // Leads to the leader, and the next request goes to the same server.
         var _ = get(ANY_KEY, Consistency.LINEARIZABLE);
-        Reply reply = requestExecutor.call(new ServerRequest.Snapshot(nextId()), false);
-        if (reply instanceof Reply.Written(long index)) {
-            return index;
-        }
-        throw requestExecutor.unexpected(reply);
+        return callOnce(Reply.Written.class, ServerRequest.Snapshot::new).index();
     }
 
     /**
@@ -269,23 +234,35 @@ public final class RaftClient implements AutoCloseable {
      */
     public Reply.Piece readSnapshot(long index, long offset) throws IOException {
         // Not retried: other servers have other files, even for the same index.
-        Reply reply =
-                requestExecutor.call(
-                        new ServerRequest.ReadSnapshot(nextId(), index, offset), false);
-        if (reply instanceof Reply.Piece piece) {
-            return piece;
+        return callOnce(Reply.Piece.class, id -> new ServerRequest.ReadSnapshot(id, index, offset));
+    }
+
+    /** Sends a request that may be retried. */
+    private <T extends Reply> T call(Class<T> type, LongFunction<Request> request)
+            throws IOException {
+        return expect(type, requestExecutor.call(create(request), true));
+    }
+
+    private <T extends Reply> T callOnce(Class<T> type, LongFunction<Request> request)
+            throws IOException {
+        return expect(type, requestExecutor.call(create(request), false));
+    }
+
+    /** Rejects invalid arguments as a server would. */
+    private Request create(LongFunction<Request> request) throws RaftClientException {
+        try {
+            return request.apply(nextId());
+        } catch (IllegalArgumentException e) {
+            throw requestExecutor.unexpected(
+                    new Reply.Failed(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
         }
-        throw requestExecutor.unexpected(reply);
     }
 
-    private void callDone(Request request) throws IOException {
-        checkDone(requestExecutor.call(request, false));
-    }
-
-    private void checkDone(Reply reply) throws RaftClientException {
-        if (!(reply instanceof Reply.Done)) {
+    private <T extends Reply> T expect(Class<T> type, Reply reply) throws RaftClientException {
+        if (!type.isInstance(reply)) {
             throw requestExecutor.unexpected(reply);
         }
+        return type.cast(reply);
     }
 
     private Reply write(WriteFactory request) throws IOException {

@@ -1,8 +1,12 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.wire.Default;
+import io.neurocache.raft.wire.Encoded;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -30,6 +34,48 @@ public record CacheEntry(
         long putIndex,
         long version,
         int[] edges) {
+
+    /** The fields of an entry in replies and snapshots. */
+    record Format(
+            ByteString key,
+            long size,
+            @Encoded(Encoded.As.HEX) ByteString hash,
+            long expires,
+            long count,
+            long used,
+            @Default long put,
+            @Default long version,
+            int[] edges,
+            long index) {}
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static CacheEntry of(Format json) {
+        CacheObject object = new CacheObject(json.size, json.hash, json.expires);
+        return new CacheEntry(
+                json.key,
+                object,
+                json.count,
+                json.used,
+                json.index,
+                json.put,
+                json.version,
+                json.edges);
+    }
+
+    @JsonValue
+    Format format() {
+        return new Format(
+                key,
+                object.size(),
+                object.hash(),
+                object.expires(),
+                accessCount,
+                lastUse,
+                putIndex,
+                version,
+                edges,
+                index);
+    }
 
     /** Creates an entry for an object that no edge holds yet. */
     public static CacheEntry unknown(ByteString key, CacheObject object) {

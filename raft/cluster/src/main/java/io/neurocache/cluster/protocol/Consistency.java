@@ -1,5 +1,7 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+
 /** The consistency of a read. Safe from any thread. */
 public enum Consistency {
     /** Sees every write that was acknowledged before the read was sent. */
@@ -14,6 +16,7 @@ public enum Consistency {
     }
 
     /** Returns the name used in requests. */
+    @JsonValue
     public String text() {
         return text;
     }

@@ -1,13 +1,16 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.JsonText;
-import io.neurocache.raft.wire.WireException;
-import java.util.ArrayList;
+import io.neurocache.raft.wire.Default;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,49 +18,6 @@ import org.jspecify.annotations.Nullable;
  * any thread.
  */
 public sealed interface EdgeRequest extends Request {
-
-    /** Reads the requests of this family. */
-    final class Codec {
-        static final Set<String> FIELDS =
-                Set.of(
-                        "keys",
-                        "prefix",
-                        "tags",
-                        "all",
-                        "soft",
-                        "member",
-                        "members",
-                        "applied",
-                        "placed",
-                        "version",
-                        "removed",
-                        "touched",
-                        "edge",
-                        "fingerprints",
-                        "draining",
-                        "after",
-                        "limit",
-                        "read");
-
-        private Codec() {}
-
-        /** Returns null if the operation belongs to another family. */
-        static @Nullable Request read(String op, RequestFields fields) throws WireException {
-            return switch (op) {
-                case "purge" -> Purge.read(fields);
-                case "place" -> Place.read(fields);
-                case "touch" -> Touch.read(fields);
-                case "supersede" -> Supersede.read(fields);
-                case "announce" -> new Announce(fields.id(), EdgeIdentity.read(fields));
-                case "drain" -> new Drain(fields.id(), fields.member(), fields.bool("draining"));
-                case "prefetch" ->
-                        new Prefetch(fields.id(), fields.names("keys"), fields.members());
-
-                case "entries" -> Entries.read(fields);
-                default -> null;
-            };
-        }
-    }
 
     /** A request that goes through the log. */
     sealed interface EdgeWrite extends EdgeRequest, Request.Write {}
@@ -69,24 +29,13 @@ public sealed interface EdgeRequest extends Request {
      *     everything
      * @param isSoft whether the objects become stale instead of being removed
      */
+    @JsonTypeName("purge")
     record Purge(long id, Target target, List<ByteString> names, boolean isSoft)
             implements EdgeWrite {
-        private static final String ONE_TARGET =
-                "a purge needs exactly one of \"keys\", \"prefix\", \"tags\", \"all\"";
-
-        /** Copies the list and checks the number of names. */
         public Purge {
-            names = List.copyOf(names);
-            int count = names.size();
-            boolean fits =
-                    switch (target) {
-                        case KEYS, TAGS -> count >= 1 && count <= Limits.MAX_PURGE_NAMES;
-                        case PREFIX -> count == 1;
-                        case ALL -> count == 0;
-                    };
-            Check.argument(fits, "invalid number of purge names", count);
-            Check.argument(
-                    names.stream().allMatch(Limits::isPurgeName), "invalid key, prefix or tag");
+            int min = target == Target.ALL ? 0 : 1;
+            int max = target == Target.KEYS || target == Target.TAGS ? Limits.MAX_PURGE_NAMES : min;
+            names = Limits.checkList(target.text(), names, min, max, Limits::checkPurgeName);
         }
 
         /** The meaning of the names. */
@@ -112,51 +61,43 @@ public sealed interface EdgeRequest extends Request {
             }
         }
 
-        static Purge read(RequestFields fields) throws WireException {
-            @Nullable Target target = null;
-            for (Target each : Target.values()) {
-                if (fields.has(each.text())) {
-                    if (target != null) {
-                        throw fields.invalid(ONE_TARGET);
-                    }
-                    target = each;
-                }
+        /** The fields of a purge in JSON, where the name of a field is the target. */
+        public record Scope(
+                @Default("null") @Nullable List<ByteString> keys,
+                @Default("null") @Nullable ByteString prefix,
+                @Default("null") @Nullable List<ByteString> tags,
+                @Default("null") @Nullable Boolean all,
+                @Default boolean soft) {}
+
+        /** Creates a purge from its fields in JSON. */
+        @JsonCreator
+        public static Purge of(@JsonProperty("id") long id, @JsonUnwrapped Scope scope) {
+            Check.argument(
+                    Stream.of(scope.keys, scope.prefix, scope.tags, scope.all)
+                                    .filter(Objects::nonNull)
+                                    .count()
+                            == 1,
+                    "a purge needs exactly one of \"keys\", \"prefix\", \"tags\", \"all\"");
+            if (scope.keys != null) {
+                return new Purge(id, Target.KEYS, scope.keys, scope.soft);
+            } else if (scope.tags != null) {
+                return new Purge(id, Target.TAGS, scope.tags, scope.soft);
+            } else if (scope.prefix != null) {
+                return new Purge(id, Target.PREFIX, List.of(scope.prefix), scope.soft);
             }
-            if (target == null) {
-                throw fields.invalid(ONE_TARGET);
-            }
-            List<ByteString> names =
-                    switch (target) {
-                        case KEYS, TAGS -> fields.names(target.text());
-                        case PREFIX -> List.of(fields.name(fields.string("prefix")));
-                        case ALL -> {
-                            if (!fields.bool("all")) {
-                                throw fields.invalid("\"all\" must be true");
-                            }
-                            yield List.of();
-                        }
-                    };
-            return new Purge(fields.id(), target, names, fields.bool("soft"));
+            Check.argument(Boolean.TRUE.equals(scope.all), "\"all\" must be true");
+            return new Purge(id, Target.ALL, List.of(), scope.soft);
         }
 
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "purge", id);
-            writeFields(sink);
-            sink.write('}');
-        }
-
-        /** Writes the names and whether it is soft, as fields that follow others. */
-        public void writeFields(ByteSink sink) {
-            sink.ascii(",\"").ascii(target.text()).ascii("\":");
-            switch (target) {
-                case KEYS, TAGS -> RequestText.strings(sink, names);
-                case PREFIX -> JsonText.string(sink, names.getFirst());
-                case ALL -> sink.ascii("true");
-            }
-            if (isSoft) {
-                sink.ascii(",\"soft\":true");
-            }
+        /** Returns its fields in JSON. */
+        @JsonValue
+        public Scope scope() {
+            return switch (target) {
+                case KEYS -> new Scope(names, null, null, null, isSoft);
+                case PREFIX -> new Scope(null, names.getFirst(), null, null, isSoft);
+                case TAGS -> new Scope(null, null, names, null, isSoft);
+                case ALL -> new Scope(null, null, null, true, isSoft);
+            };
         }
     }
 
@@ -164,47 +105,27 @@ public sealed interface EdgeRequest extends Request {
      * Reports which objects an edge has stored and removed recently; servers only. Idempotent.
      *
      * @param member the member whose edge it is
-     * @param applied the log index that the edge had applied when it looked; {@link Long#MAX_VALUE}
-     *     if the request does not contain it
+     * @param applied the log index that the edge had applied when it looked
      * @param placed stored objects, at most {@link Limits#MAX_PLACED}
      * @param removed keys of removed objects, at most {@link Limits#MAX_PLACED}
      */
+    @JsonTypeName("place")
     record Place(
             long id, int member, long applied, List<PlacedObject> placed, List<ByteString> removed)
             implements EdgeWrite, Request.ServerWrite {
-        /** Copies the lists and checks their sizes. */
         public Place {
-            placed = List.copyOf(placed);
-            removed = List.copyOf(removed);
-            Check.argument(applied >= 0, "applied must not be negative", applied);
-            Check.argument(placed.size() <= Limits.MAX_PLACED, "too many placed objects");
-            Check.argument(removed.size() <= Limits.MAX_PLACED, "too many removed objects");
-        }
-
-        static Place read(RequestFields fields) throws WireException {
-            List<PlacedObject> placed = PlacedObject.read(fields);
-            List<String> texts = fields.has("removed") ? fields.strings("removed") : List.of();
-            if (texts == null || texts.size() > Limits.MAX_PLACED) {
-                throw fields.invalid(
-                        "\"removed\" must be a list of at most " + Limits.MAX_PLACED + " strings");
-            }
-            List<ByteString> removed = new ArrayList<>(texts.size());
-            for (String text : texts) {
-                removed.add(fields.name(text));
-            }
-            // Earlier versions omit this field.
-            long applied = fields.has("applied") ? fields.nonNegative("applied") : Long.MAX_VALUE;
-            return new Place(fields.id(), fields.member(), applied, placed, removed);
-        }
-
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "place", id);
-            RequestText.member(sink, member);
-            sink.ascii(",\"applied\":").number(applied);
-            PlacedObject.write(sink, placed);
-            RequestText.strings(sink.ascii(",\"removed\":"), removed);
-            sink.write('}');
+            Limits.checkMember(member);
+            Limits.checkNotNegative("applied", applied);
+            placed =
+                    Limits.checkList(
+                            "placed",
+                            placed,
+                            0,
+                            Limits.MAX_PLACED,
+                            each -> Limits.checkPurgeName(each.key()));
+            removed =
+                    Limits.checkList(
+                            "removed", removed, 0, Limits.MAX_PLACED, Limits::checkPurgeName);
         }
     }
 
@@ -214,25 +135,21 @@ public sealed interface EdgeRequest extends Request {
      *
      * @param touched at most {@link Limits#MAX_PLACED}
      */
+    @JsonTypeName("touch")
     record Touch(long id, int member, List<TouchedObject> touched)
             implements EdgeWrite, Request.ServerWrite {
-        /** Copies the list and checks its size. */
         public Touch {
-            touched = List.copyOf(touched);
-            Check.argument(touched.size() <= Limits.MAX_PLACED, "too many touched objects");
-        }
-
-        static Touch read(RequestFields fields) throws WireException {
-            List<TouchedObject> touched = TouchedObject.read(fields);
-            return new Touch(fields.id(), fields.member(), touched);
-        }
-
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "touch", id);
-            RequestText.member(sink, member);
-            TouchedObject.write(sink, touched);
-            sink.write('}');
+            Limits.checkMember(member);
+            touched =
+                    Limits.checkList(
+                            "touched",
+                            touched,
+                            0,
+                            Limits.MAX_PLACED,
+                            each -> {
+                                Limits.checkPurgeName(each.key());
+                                Limits.checkRange("touched", each.times(), 1, Integer.MAX_VALUE);
+                            });
         }
     }
 
@@ -244,34 +161,15 @@ public sealed interface EdgeRequest extends Request {
      * @param version tells the upload from others of the key, not negative
      * @param members the others that have staged it
      */
-    record Supersede(long id, int member, PlacedObject placed, long version, List<Long> members)
+    @JsonTypeName("supersede")
+    record Supersede(
+            long id, int member, PlacedObject placed, long version, @Default List<Long> members)
             implements EdgeWrite, Request.ServerWrite {
-        /** Copies the list. */
         public Supersede {
-            members = List.copyOf(members);
-        }
-
-        static Supersede read(RequestFields fields) throws WireException {
-            List<PlacedObject> placed = PlacedObject.read(fields);
-            if (placed.size() != 1) {
-                throw fields.invalid("\"placed\" must contain exactly one object");
-            }
-            return new Supersede(
-                    fields.id(),
-                    fields.member(),
-                    placed.getFirst(),
-                    fields.nonNegative("version"),
-                    fields.members());
-        }
-
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "supersede", id);
-            RequestText.member(sink, member);
-            PlacedObject.write(sink, List.of(placed));
-            sink.ascii(",\"version\":").number(version);
-            RequestText.numbers(sink, "members", members);
-            sink.write('}');
+            Limits.checkMember(member);
+            Limits.checkPurgeName(placed.key());
+            Limits.checkNotNegative("version", version);
+            members = Limits.checkMembers(members);
         }
 
         /** Returns the purge that every edge carries out. */
@@ -281,17 +179,16 @@ public sealed interface EdgeRequest extends Request {
     }
 
     /** Announces the address and public keys of a member's edge; servers only. Idempotent. */
-    record Announce(long id, EdgeIdentity edge) implements EdgeWrite, Request.ServerWrite {
-        @Override
-        public int member() {
-            return edge.member();
+    @JsonTypeName("announce")
+    record Announce(long id, @JsonUnwrapped EdgeIdentity identity)
+            implements EdgeWrite, Request.ServerWrite {
+        public Announce {
+            Limits.checkAddress("edge", identity.address());
         }
 
         @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "announce", id);
-            edge.writeFields(sink);
-            sink.write('}');
+        public int member() {
+            return identity.member();
         }
     }
 
@@ -301,12 +198,11 @@ public sealed interface EdgeRequest extends Request {
      *
      * @param member the member whose edge it is; the edge must have announced itself
      */
-    record Drain(long id, int member, boolean isDrained) implements EdgeWrite {
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "drain", id);
-            RequestText.member(sink, member);
-            sink.ascii(isDrained ? ",\"draining\":true}" : "}");
+    @JsonTypeName("drain")
+    record Drain(long id, int member, @JsonProperty("draining") @Default boolean isDrained)
+            implements EdgeWrite {
+        public Drain {
+            Limits.checkMember(member);
         }
     }
 
@@ -316,22 +212,14 @@ public sealed interface EdgeRequest extends Request {
      * @param keys 1 to {@link Limits#MAX_PURGE_NAMES}
      * @param members the members whose edges should do it; empty for all
      */
-    record Prefetch(long id, List<ByteString> keys, List<Long> members) implements EdgeWrite {
-        /** Copies the lists and checks the number of keys. */
+    @JsonTypeName("prefetch")
+    record Prefetch(long id, List<ByteString> keys, @Default List<Long> members)
+            implements EdgeWrite {
         public Prefetch {
-            keys = List.copyOf(keys);
-            members = List.copyOf(members);
-            int count = keys.size();
-            Check.argument(
-                    count >= 1 && count <= Limits.MAX_PURGE_NAMES, "invalid number of keys", count);
-        }
-
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "prefetch", id);
-            RequestText.strings(sink.ascii(",\"keys\":"), keys);
-            RequestText.numbers(sink, "members", members);
-            sink.write('}');
+            keys =
+                    Limits.checkList(
+                            "keys", keys, 1, Limits.MAX_PURGE_NAMES, Limits::checkPurgeName);
+            members = Limits.checkMembers(members);
         }
     }
 
@@ -342,22 +230,16 @@ public sealed interface EdgeRequest extends Request {
      * @param after only keys after this one; empty for all
      * @param limit the maximum number of entries, up to {@link Limits#MAX_SCAN_ITEMS}
      */
-    record Entries(long id, ByteString prefix, ByteString after, int limit, Consistency read)
+    @JsonTypeName("entries")
+    record Entries(
+            long id,
+            @Default ByteString prefix,
+            @Default ByteString after,
+            @Default("" + Limits.DEFAULT_SCAN_ITEMS) int limit,
+            @Default("\"linearizable\"") Consistency read)
             implements EdgeRequest {
-        static Entries read(RequestFields fields) throws WireException {
-            return new Entries(
-                    fields.id(),
-                    fields.optionalName("prefix"),
-                    fields.optionalName("after"),
-                    fields.limit(),
-                    fields.consistency());
-        }
-
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "entries", id);
-            RequestText.page(sink, prefix, limit, after);
-            RequestText.end(sink, read);
+        public Entries {
+            Limits.checkPage(prefix, after, limit, Limits::checkPurgeName);
         }
     }
 }

@@ -1,85 +1,138 @@
 package io.neurocache.cluster.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Fields;
+import io.neurocache.raft.wire.InvalidKeyException;
 import io.neurocache.raft.wire.Json;
+import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.WireException;
-import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses requests with Jackson and reports every error.
+ * Parses any request, and reports every error.
  *
- * <p>It first checks that the frame is JSON, then the id and the operation, then the fields of that
- * operation. Fields of other operations are ignored, like unknown ones. Confined to the calling
- * thread.
+ * <p>The first pass checks that the frame is JSON, and finds the id and the operation, which may
+ * come last. It is enough for put, get, cas and del. A second pass maps any other request to its
+ * record, so nothing is buffered for an operation that is not known yet. Safe from any thread.
  */
 final class JacksonRequestParser {
     private static final Set<String> KNOWN =
-            Stream.of(
-                            Set.of("id", "op"),
-                            KvRequest.Codec.FIELDS,
-                            EdgeRequest.Codec.FIELDS,
-                            LeaseRequest.Codec.FIELDS,
-                            MemberRequest.Codec.FIELDS,
-                            ServerRequest.Codec.FIELDS)
-                    .flatMap(Set::stream)
-                    .collect(Collectors.toUnmodifiableSet());
+            Set.of(
+                    "id",
+                    "op",
+                    "key",
+                    "value",
+                    "encoding",
+                    "client",
+                    "seq",
+                    "read",
+                    "expect",
+                    "expectEncoding");
+
+    private static final Map<String, Class<? extends Request>> TYPES =
+            records(Request.class)
+                    .distinct()
+                    .collect(Collectors.toUnmodifiableMap(JacksonRequestParser::op, type -> type));
 
     private JacksonRequestParser() {}
 
+    private static Stream<Class<? extends Request>> records(Class<?> type) {
+        return type.isRecord()
+                ? Stream.of(type.asSubclass(Request.class))
+                : Stream.of(type.getPermittedSubclasses()).flatMap(JacksonRequestParser::records);
+    }
+
+    static String op(Class<? extends Request> type) {
+        return type.getAnnotation(JsonTypeName.class).value();
+    }
+
     static Request read(byte[] bytes, int offset, int length) throws WireException {
-        Fields read = new Fields();
-        boolean isOneObject = readObject(read, bytes, offset, length);
-        long id = Math.max(read.number("id", WireException.NO_ID), WireException.NO_ID);
-        RequestFields fields = new RequestFields(read, id);
-        if (!isOneObject) {
-            throw fields.invalid("the frame must be a single JSON object in UTF-8");
+        ByteString frame = ByteString.wrap(bytes, offset, length);
+        Fields fields = Fields.of(frame, KNOWN, ErrorCode.INVALID_REQUEST);
+        long id = fields.number("id");
+        try {
+            return switch (fields.string("op")) {
+                case "put" ->
+                        new KvRequest.Put(
+                                id,
+                                key(fields),
+                                value(fields, "value", "encoding"),
+                                writeId(fields));
+                case "del" -> new KvRequest.Del(id, key(fields), writeId(fields));
+                case "cas" ->
+                        new KvRequest.Cas(
+                                id,
+                                key(fields),
+                                expect(fields),
+                                value(fields, "value", "encoding"),
+                                writeId(fields));
+                case "get" -> new KvRequest.Get(id, key(fields), consistency(fields));
+                case String op -> {
+                    Class<? extends Request> type = TYPES.get(op);
+                    if (type == null) {
+                        throw fields.invalid("unknown \"op\"");
+                    }
+                    yield JsonRecords.read(frame, type);
+                }
+            };
+        } catch (InvalidKeyException e) {
+            throw WireException.rejected(ErrorCode.INVALID_KEY, String.valueOf(e.getMessage()), id);
+        } catch (IllegalArgumentException e) {
+            throw fields.invalid(String.valueOf(e.getMessage()));
         }
-        String duplicate = read.duplicate();
-        if (duplicate != null) {
-            throw fields.invalid("duplicate field \"" + duplicate + "\"");
-        }
-        if (id == WireException.NO_ID) {
-            throw fields.invalid("\"id\" must be an integer from 0 to 2^63-1");
-        }
-        String op = read.string("op");
-        if (op == null) {
-            throw fields.invalid("\"op\" must be a string");
-        }
-        return request(op, fields);
     }
 
-    /** Returns whether the frame is a single JSON object; fields before an error are kept. */
-    private static boolean readObject(Fields fields, byte[] bytes, int offset, int length) {
-        try (JsonParser parser = Json.parser(bytes, offset, length)) {
-            parser.nextToken();
-            fields.read(parser, KNOWN);
-            return parser.nextToken() == null;
-        } catch (IOException e) {
-            return false;
-        }
+    private static ByteString key(Fields fields) throws WireException {
+        String text = fields.string("key");
+        ByteString key = Json.isUnicode(text) ? ByteString.utf8(text) : ByteString.EMPTY;
+        Limits.checkKey(key);
+        return key;
     }
 
-    private static Request request(String op, RequestFields fields) throws WireException {
-        Request request = KvRequest.Codec.read(op, fields);
-        if (request == null) {
-            request = EdgeRequest.Codec.read(op, fields);
+    private static Content expect(Fields fields) throws WireException {
+        return fields.isNull("expect")
+                ? new Content.Absent()
+                : new Content.Value(value(fields, "expect", "expectEncoding"));
+    }
+
+    private static ByteString value(Fields fields, String name, String encodingName)
+            throws WireException {
+        ByteString value = fields.bytes(name, encodingName);
+        if (value.length() > Limits.MAX_VALUE_BYTES) {
+            String sizes = value.length() + " bytes, but the limit is " + Limits.MAX_VALUE_BYTES;
+            throw WireException.rejected(
+                    ErrorCode.TOO_LARGE, '"' + name + "\" has " + sizes, fields.id());
         }
-        if (request == null) {
-            request = LeaseRequest.Codec.read(op, fields);
+        return value;
+    }
+
+    private static WriteId writeId(Fields fields) throws WireException {
+        if (!fields.has("client") && !fields.has("seq")) {
+            return WriteId.NONE;
         }
-        if (request == null) {
-            request = MemberRequest.Codec.read(op, fields);
+        String client = fields.string("client");
+        Check.argument(
+                Json.isUnicode(client) && Limits.isClient(client),
+                "\"client\" must be 1 to "
+                        + Limits.MAX_CLIENT_BYTES
+                        + " bytes without control characters");
+        long seq = fields.number("seq");
+        Check.argument(seq >= 1, "\"seq\" must be an integer from 1 to 2^63-1");
+        return new WriteId(client, seq);
+    }
+
+    private static Consistency consistency(Fields fields) throws WireException {
+        if (!fields.has("read") || fields.is("read", Consistency.LINEARIZABLE.text())) {
+            return Consistency.LINEARIZABLE;
+        } else if (fields.is("read", Consistency.STALE.text())) {
+            return Consistency.STALE;
         }
-        if (request == null) {
-            request = ServerRequest.Codec.read(op, fields);
-        }
-        if (request == null) {
-            throw fields.invalid("unknown \"op\"");
-        }
-        return request;
+        throw fields.invalid("read", "must be \"linearizable\" or \"stale\"");
     }
 }

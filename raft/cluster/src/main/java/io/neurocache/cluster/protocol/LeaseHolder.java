@@ -1,5 +1,6 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.base.Check;
 
 /**
@@ -11,7 +12,11 @@ import io.neurocache.base.Check;
  * @param leaseMillis the length of its leases; 0 once its last one has ended
  * @param staleMillis how long it may serve responses of origins after its last lease
  */
-public record LeaseHolder(long index, int member, long leaseMillis, long staleMillis) {
+public record LeaseHolder(
+        long index,
+        int member,
+        @JsonProperty("lease_ms") long leaseMillis,
+        @JsonProperty("stale_ms") long staleMillis) {
     /** The limit of each time: 30 days. */
     public static final long MAX_MILLIS = 30 * 86_400_000L;
 

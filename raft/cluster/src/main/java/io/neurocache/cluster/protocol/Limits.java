@@ -1,7 +1,12 @@
 package io.neurocache.cluster.protocol;
 
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.wire.InvalidKeyException;
 import io.neurocache.raft.wire.Utf8;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Limits for client requests. Safe from any thread. */
 public final class Limits {
@@ -32,6 +37,11 @@ public final class Limits {
     /** The maximum length of an address in characters: a domain name, a colon and a port. */
     public static final int MAX_ADDRESS_CHARS = 260;
 
+    private static final String HOST_NAME = "[\\w.-]+";
+    private static final String IPV6 = "\\[\\p{XDigit}*:[\\p{XDigit}:.]+(?:%[\\w.-]+)?]";
+    private static final String ADDRESS = "(?:" + HOST_NAME + "|" + IPV6 + "):\\d{1,5}";
+    private static final String OF_TEXT = " bytes of UTF-8 without control characters";
+
     private Limits() {}
 
     /** Returns whether a key is valid: 1 to 1024 bytes of UTF-8 without control characters. */
@@ -56,5 +66,72 @@ public final class Limits {
 
     static boolean isClient(byte[] bytes, int from, int to) {
         return Utf8.isName(bytes, from, to, MAX_CLIENT_BYTES);
+    }
+
+    // The checks below throw an IllegalArgumentException whose message is meant for the client.
+
+    static void checkKey(ByteString key) {
+        if (!isKey(key)) {
+            throw new InvalidKeyException("a key must be 1 to " + MAX_KEY_BYTES + OF_TEXT);
+        }
+    }
+
+    static void checkPurgeName(ByteString name) {
+        if (!isPurgeName(name)) {
+            throw new InvalidKeyException(
+                    "a cache key, prefix or tag must be 1 to " + MAX_PURGE_NAME_BYTES + OF_TEXT);
+        }
+    }
+
+    /** Checks the bounds of a page, which are keys or empty, and its size. */
+    static void checkPage(
+            ByteString prefix, ByteString after, int limit, Consumer<ByteString> checkKey) {
+        Stream.of(prefix, after).filter(bound -> bound.length() > 0).forEach(checkKey);
+        checkRange("limit", limit, 1, MAX_SCAN_ITEMS);
+    }
+
+    static void checkRange(String field, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(
+                    '"' + field + "\" must be from " + min + " to " + max + ", not " + value);
+        }
+    }
+
+    static void checkNotNegative(String field, long value) {
+        checkRange(field, value, 0, Long.MAX_VALUE);
+    }
+
+    static void checkMember(long member) {
+        checkRange("member", member, 1, Integer.MAX_VALUE);
+    }
+
+    /** Checks the size of a list and each item, and returns a copy. */
+    static <T> List<T> checkList(String field, List<T> items, int min, int max, Consumer<T> check) {
+        if (items.size() < min || items.size() > max) {
+            throw new IllegalArgumentException(
+                    '"'
+                            + field
+                            + "\" must have "
+                            + min
+                            + " to "
+                            + max
+                            + " items, not "
+                            + items.size());
+        }
+        items.forEach(check);
+        return List.copyOf(items);
+    }
+
+    static List<Long> checkMembers(List<Long> members) {
+        return checkList("members", members, 0, Configuration.MAX_MEMBERS, Limits::checkMember);
+    }
+
+    static void checkAddress(String field, String address) {
+        boolean matches = address.length() <= MAX_ADDRESS_CHARS && address.matches(ADDRESS);
+        int port = matches ? Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) : 0;
+        if (port < 1 || port > 65_535) {
+            throw new IllegalArgumentException(
+                    '"' + field + "\" must be an address like 127.0.0.1:7000 or [::1]:7000");
+        }
     }
 }

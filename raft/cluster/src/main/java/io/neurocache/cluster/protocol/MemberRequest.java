@@ -1,43 +1,13 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.neurocache.raft.HardState;
-import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.JsonText;
-import io.neurocache.raft.wire.WireException;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import io.neurocache.raft.wire.Default;
 
 /** A request that changes the members or the leader. Immutable; safe from any thread. */
 public sealed interface MemberRequest extends Request {
     /** Returns the id of the member that it is about. */
     int member();
-
-    /** Reads the requests of this family. */
-    final class Codec {
-        static final Set<String> FIELDS = Set.of("member", "raft", "edge", "learner");
-
-        private Codec() {}
-
-        /** Returns null if the operation belongs to another family. */
-        static @Nullable Request read(String op, RequestFields fields) throws WireException {
-            return switch (op) {
-                case "addMember" -> AddMember.read(fields);
-                case "promoteMember" -> new PromoteMember(fields.id(), fields.member());
-                case "removeMember" -> new RemoveMember(fields.id(), fields.member());
-                case "transferLeader" ->
-                        new TransferLeader(
-                                fields.id(),
-                                fields.has("member") ? fields.member() : HardState.NONE);
-                default -> null;
-            };
-        }
-
-        private static void write(ByteSink sink, String op, MemberRequest request) {
-            RequestText.begin(sink, op, request.id());
-            RequestText.member(sink, request.member());
-            sink.write('}');
-        }
-    }
 
     /**
      * Adds a server to the cluster.
@@ -47,42 +17,43 @@ public sealed interface MemberRequest extends Request {
      * @param edge the address of its edge, host:port, or empty
      * @param learner whether it stays a learner
      */
-    record AddMember(long id, int member, String raft, String edge, boolean learner)
+    @JsonTypeName("addMember")
+    record AddMember(
+            long id, int member, String raft, @Default String edge, @Default boolean learner)
             implements MemberRequest {
-        static AddMember read(RequestFields fields) throws WireException {
-            return new AddMember(
-                    fields.id(),
-                    fields.member(),
-                    fields.reachableAddress("raft"),
-                    fields.edge().isEmpty() ? "" : fields.reachableAddress("edge"),
-                    fields.bool("learner"));
+        public AddMember {
+            Limits.checkMember(member);
+            checkReachable("raft", raft);
+            if (!edge.isEmpty()) {
+                checkReachable("edge", edge);
+            }
         }
 
-        @Override
-        public void write(ByteSink sink) {
-            RequestText.begin(sink, "addMember", id);
-            RequestText.member(sink, member);
-            JsonText.string(sink.ascii(",\"raft\":"), raft);
-            if (!edge.isEmpty()) {
-                JsonText.string(sink.ascii(",\"edge\":"), edge);
+        private static void checkReachable(String field, String address) {
+            Limits.checkAddress(field, address);
+            if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
+                throw new IllegalArgumentException(
+                        '"'
+                                + field
+                                + "\" must be an address that other nodes can reach, not "
+                                + address);
             }
-            sink.ascii(learner ? ",\"learner\":true}" : "}");
         }
     }
 
     /** Promotes a learner to a voter. */
+    @JsonTypeName("promoteMember")
     record PromoteMember(long id, int member) implements MemberRequest {
-        @Override
-        public void write(ByteSink sink) {
-            Codec.write(sink, "promoteMember", this);
+        public PromoteMember {
+            Limits.checkMember(member);
         }
     }
 
     /** Removes a server from the cluster. */
+    @JsonTypeName("removeMember")
     record RemoveMember(long id, int member) implements MemberRequest {
-        @Override
-        public void write(ByteSink sink) {
-            Codec.write(sink, "removeMember", this);
+        public RemoveMember {
+            Limits.checkMember(member);
         }
     }
 
@@ -91,14 +62,11 @@ public sealed interface MemberRequest extends Request {
      *
      * @param member the new leader, or {@link HardState#NONE} for the most up-to-date member
      */
-    record TransferLeader(long id, int member) implements MemberRequest {
-        @Override
-        public void write(ByteSink sink) {
-            if (member == HardState.NONE) {
-                RequestText.begin(sink, "transferLeader", id);
-                sink.write('}');
-            } else {
-                Codec.write(sink, "transferLeader", this);
+    @JsonTypeName("transferLeader")
+    record TransferLeader(long id, @Default int member) implements MemberRequest {
+        public TransferLeader {
+            if (member != HardState.NONE) {
+                Limits.checkMember(member);
             }
         }
     }

@@ -1,6 +1,13 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonGetter;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.wire.Default;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a server. Immutable; safe from any thread.
@@ -18,17 +25,17 @@ import java.util.List;
 public record NodeStatus(
         int node,
         String version,
-        long uptimeSeconds,
+        @JsonProperty("uptime_s") long uptimeSeconds,
         String role,
         long term,
-        int leader,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) int leader,
         long commit,
         long applied,
         long last,
         long snapshot,
         long keys,
         long sessions,
-        long clusterId,
+        @Default long clusterId,
         List<Peer> peers) {
     /** The role of a follower while a leader replaces what its damaged disk has lost. */
     public static final String REPAIRING = "repairing";
@@ -44,11 +51,17 @@ public record NodeStatus(
         peers = List.copyOf(peers);
     }
 
+    @JsonGetter("leader")
+    @Nullable Integer leaderOrNull() {
+        return leader == HardState.NONE ? null : leader;
+    }
+
     /**
      * Another server, as seen by the leader.
      *
      * @param match the last index up to which its log is known to match the leader's
      * @param rttMicros its average response time, or {@link #UNKNOWN}
      */
-    public record Peer(int id, long match, long rttMicros) {}
+    public record Peer(
+            int id, long match, @JsonProperty("rtt_us") @Default("" + UNKNOWN) long rttMicros) {}
 }

@@ -1,50 +1,65 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.JsonText;
-import io.neurocache.raft.wire.WireException;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.HexFormat;
-import java.util.List;
 
-/** An object that an edge holds. Immutable; safe from any thread. */
+/**
+ * An object that an edge holds. Reports are a large part of the log, so its JSON is short: key,
+ * size, hash and expiry are four items of a flat list. Immutable; safe from any thread.
+ */
+@JsonSerialize(using = PlacedObject.Writer.class)
+@JsonDeserialize(using = PlacedObject.Reader.class)
 public record PlacedObject(ByteString key, CacheObject object) {
-    private static final int ITEMS = 4;
-
-    /** Reads a list in which each object takes four items. */
-    static List<PlacedObject> read(RequestFields fields) throws WireException {
-        List<Object> items = fields.groups("placed", ITEMS);
-        List<PlacedObject> placed = new ArrayList<>(items.size() / ITEMS);
-        for (int i = 0; i < items.size(); i += ITEMS) {
-            if (!(items.get(i) instanceof String key
-                    && items.get(i + 1) instanceof Long size
-                    && items.get(i + 2) instanceof String hash
-                    && items.get(i + 3) instanceof Long expires
-                    && size >= 0
-                    && expires >= 0)) {
-                throw fields.invalid(
-                        "\"placed\" must list key, size, hash and expiry of each object in"
-                                + " turn");
+    static final class Reader extends JsonDeserializer<PlacedObject> {
+        @Override
+        public PlacedObject deserialize(JsonParser in, DeserializationContext context)
+                throws IOException {
+            boolean isAlone =
+                    in.isExpectedStartArrayToken() && in.getParsingContext().getParent().inObject();
+            if (isAlone) {
+                in.nextToken();
             }
-            placed.add(
-                    new PlacedObject(
-                            fields.name(key), new CacheObject(size, fields.hash(hash), expires)));
+            ByteString key = context.readValue(in, ByteString.class);
+            long size = in.nextLongValue(-1);
+            String hash = in.nextTextValue();
+            long expires = in.nextLongValue(-1);
+            Check.argument(
+                    size >= 0 && hash != null && expires >= 0,
+                    "\"placed\" must list key, size, hash and expiry of each object in turn");
+            Check.argument(
+                    !isAlone || in.nextToken() == JsonToken.END_ARRAY,
+                    "\"placed\" must contain exactly one object");
+            ByteString bytes = ByteString.wrap(HexFormat.of().parseHex(hash));
+            return new PlacedObject(key, new CacheObject(size, bytes, expires));
         }
-        return placed;
     }
 
-    /** Writes a list, as a field that follows others. */
-    static void write(ByteSink sink, List<PlacedObject> objects) {
-        sink.ascii(",\"placed\":[");
-        String separator = "";
-        for (PlacedObject each : objects) {
-            JsonText.string(sink.ascii(separator), each.key);
-            sink.ascii(",").number(each.object.size());
-            sink.ascii(",\"").ascii(HexFormat.of().formatHex(each.object.hash().array()));
-            sink.ascii("\",").number(each.object.expires());
-            separator = ",";
+    static final class Writer extends JsonSerializer<PlacedObject> {
+        @Override
+        public void serialize(PlacedObject placed, JsonGenerator out, SerializerProvider provider)
+                throws IOException {
+            boolean isAlone = !out.getOutputContext().inArray();
+            if (isAlone) {
+                out.writeStartArray();
+            }
+            provider.defaultSerializeValue(placed.key, out);
+            out.writeNumber(placed.object.size());
+            out.writeString(HexFormat.of().formatHex(placed.object.hash().array()));
+            out.writeNumber(placed.object.expires());
+            if (isAlone) {
+                out.writeEndArray();
+            }
         }
-        sink.write(']');
     }
 }

@@ -1,9 +1,16 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.Default;
+import io.neurocache.raft.wire.Encoded;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
+import io.neurocache.raft.wire.Json;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's reply to a request, without the request's id, which {@link ReplyFrame} has. Immutable;
@@ -34,7 +41,7 @@ public sealed interface Reply {
      * @param found whether an edge held any of its keys; false for other purges
      * @param pending the nodes that may still serve them, ordered by id
      */
-    record Purged(long index, boolean found, List<PendingNode> pending) implements Reply {
+    record Purged(long index, boolean found, @Default List<PendingNode> pending) implements Reply {
         /** Copies the list. */
         public Purged {
             pending = List.copyOf(pending);
@@ -47,7 +54,10 @@ public sealed interface Reply {
      * @param leaseMillis for how long it may still hold a lease
      * @param staleMillis for how long after that it may serve responses of origins
      */
-    record PendingNode(int node, long leaseMillis, long staleMillis) {}
+    record PendingNode(
+            int node,
+            @JsonProperty("lease_ms") long leaseMillis,
+            @JsonProperty("stale_ms") long staleMillis) {}
 
     /**
      * The right to serve cached objects for the lease time, which starts when the lease was
@@ -81,14 +91,26 @@ public sealed interface Reply {
     }
 
     /** A key in a scan, and its value unless only keys were requested. */
-    record Item(ByteString key, Content value) {}
+    record Item(ByteString key, Content value) {
+        @JsonCreator
+        static Item of(
+                @JsonProperty("key") ByteString key,
+                @JsonProperty("value") @Default("null") @Nullable String text,
+                @JsonProperty("encoding") @Default("null") @Nullable String encoding) {
+            return new Item(
+                    key,
+                    text == null
+                            ? new Content.Absent()
+                            : new Content.Value(Json.decode(text, encoding)));
+        }
+    }
 
     /**
      * A chunk of a snapshot file.
      *
      * @param done whether it is the last one
      */
-    record Piece(ByteString data, boolean done) implements Reply {}
+    record Piece(@Encoded(Encoded.As.BASE64) ByteString data, boolean done) implements Reply {}
 
     /** The server's status. */
     record Status(NodeStatus status) implements Reply {}
@@ -107,7 +129,12 @@ public sealed interface Reply {
      * @param edge the address of its edge, or empty
      * @param isDrained whether its edge is drained
      */
-    record Member(int id, String raft, String edge, MemberKind kind, boolean isDrained) {}
+    record Member(
+            int id,
+            String raft,
+            @Default String edge,
+            @JsonProperty("role") MemberKind kind,
+            @JsonProperty("draining") @Default boolean isDrained) {}
 
     /** The role of a member in the configuration. */
     enum MemberKind {
@@ -125,6 +152,7 @@ public sealed interface Reply {
         }
 
         /** Returns the name used in replies. */
+        @JsonValue
         public String text() {
             return text;
         }

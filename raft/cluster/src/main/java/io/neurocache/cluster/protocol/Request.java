@@ -1,21 +1,30 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.neurocache.raft.wire.ByteSink;
+import io.neurocache.raft.wire.JsonRecords;
 
 /**
  * A client's request. Each has an id of the client's choice, from 0, which is repeated in the
  * reply.
  *
- * <p>Each operation is a record that reads and writes its own fields. {@link RequestReader} has
- * checked keys and values against {@link Limits}. Immutable; safe from any thread.
+ * <p>Each operation is a record, named by its {@link JsonTypeName}. Its components are its fields,
+ * and its constructor validates them. Only put, get, cas and del are so frequent that they have
+ * code to read and write them; {@link RequestReader} checks their keys and values. Immutable; safe
+ * from any thread.
  */
+@JsonIgnoreProperties(value = "id", allowSetters = true)
 public sealed interface Request
         permits KvRequest, EdgeRequest, LeaseRequest, MemberRequest, ServerRequest {
     /** Returns the id that the client chose. */
     long id();
 
     /** Writes the request as a JSON object, without the length prefix. */
-    void write(ByteSink sink);
+    default void write(ByteSink sink) {
+        JsonRecords.endWith(
+                this, RequestText.begin(sink, JacksonRequestParser.op(getClass()), id()));
+    }
 
     /** A request that goes through the log. */
     interface Write {}

@@ -1,45 +1,44 @@
 package io.neurocache.cluster.protocol;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.JsonText;
-import io.neurocache.raft.wire.WireException;
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
 
 /**
- * The number of requests for an object. Immutable; safe from any thread.
+ * The number of requests for an object. In JSON, key and number are two items of a flat list.
+ * Immutable; safe from any thread.
  *
  * @param times at least 1
  */
+@JsonSerialize(using = TouchedObject.Writer.class)
+@JsonDeserialize(using = TouchedObject.Reader.class)
 public record TouchedObject(ByteString key, long times) {
-    private static final int ITEMS = 2;
-
-    /** Reads a list in which each object takes two items. */
-    static List<TouchedObject> read(RequestFields fields) throws WireException {
-        List<Object> items = fields.groups("touched", ITEMS);
-        List<TouchedObject> touched = new ArrayList<>(items.size() / ITEMS);
-        for (int i = 0; i < items.size(); i += ITEMS) {
-            if (!(items.get(i) instanceof String key
-                    && items.get(i + 1) instanceof Long times
-                    && times >= 1
-                    && times <= Integer.MAX_VALUE)) {
-                throw fields.invalid("\"touched\" must list key and count of each object in turn");
-            }
-            touched.add(new TouchedObject(fields.name(key), times));
+    static final class Reader extends JsonDeserializer<TouchedObject> {
+        @Override
+        public TouchedObject deserialize(JsonParser in, DeserializationContext context)
+                throws IOException {
+            ByteString key = context.readValue(in, ByteString.class);
+            long times = in.nextLongValue(0);
+            Check.argument(
+                    times >= 1, "\"touched\" must list key and count of each object in turn");
+            return new TouchedObject(key, times);
         }
-        return touched;
     }
 
-    /** Writes a list, as a field that follows others. */
-    static void write(ByteSink sink, List<TouchedObject> touched) {
-        sink.ascii(",\"touched\":[");
-        String separator = "";
-        for (TouchedObject each : touched) {
-            JsonText.string(sink.ascii(separator), each.key);
-            sink.ascii(",").number(each.times);
-            separator = ",";
+    static final class Writer extends JsonSerializer<TouchedObject> {
+        @Override
+        public void serialize(TouchedObject touched, JsonGenerator out, SerializerProvider provider)
+                throws IOException {
+            provider.defaultSerializeValue(touched.key, out);
+            out.writeNumber(touched.times);
         }
-        sink.write(']');
     }
 }

@@ -7,6 +7,7 @@ import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.TouchedObject;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.wire.Encoded;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,31 +44,33 @@ final class Catalog {
         this.maxEntries = maxEntries;
     }
 
+    /** The state that is not in the table. */
+    record Position(long count, @Encoded(Encoded.As.BASE64) ByteString hand, long clearedAt) {
+        Position {
+            Check.argument(
+                    CatalogCells.isCatalogKey(hand), "invalid position of the catalog's hand");
+        }
+    }
+
     /** Returns the number of entries, including those that {@link #clearedAt} makes invalid. */
     long count() {
         return count;
     }
 
-    /** Returns the position of the clock hand. */
-    ByteString hand() {
-        return hand;
-    }
-
-    /** Returns the index of the last purge of everything; entries placed before it are invalid. */
-    long clearedAt() {
-        return clearedAt;
+    Position position() {
+        return new Position(count, hand, clearedAt);
     }
 
     /** Restores the state of another catalog over the same table. */
-    void resume(long otherCount, ByteString otherHand, long otherClearedAt) {
-        count = otherCount;
-        hand = otherHand;
-        clearedAt = otherClearedAt;
+    void resume(Position position) {
+        count = position.count;
+        hand = position.hand;
+        clearedAt = position.clearedAt;
     }
 
     /** Resets the catalog after its table was cleared; the members are unknown then. */
     void clear() {
-        resume(0, CatalogCells.PREFIX, 0);
+        resume(new Position(0, CatalogCells.PREFIX, 0));
         members = Configuration.EMPTY;
     }
 

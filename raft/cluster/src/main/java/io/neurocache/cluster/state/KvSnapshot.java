@@ -1,7 +1,6 @@
 package io.neurocache.cluster.state;
 
 import io.neurocache.cluster.protocol.LeaseHolder;
-import io.neurocache.raft.ByteString;
 import java.util.List;
 
 /**
@@ -12,16 +11,13 @@ import java.util.List;
  * Close it when the file is written.
  */
 public final class KvSnapshot implements AutoCloseable {
+    final KvTable.View view;
+    final SessionTable sessions;
+    final long lastDroppedPurge;
+    final Catalog.Position catalog;
+    final List<EdgeTable.Announcement> edges;
+    final List<LeaseHolder> holders;
     private final long index;
-    private final KvTable.View view;
-    private final SessionTable sessions;
-    private final long lastDroppedPurge;
-
-    private final long cacheEntries;
-    private final ByteString catalogHand;
-    private final long catalogClearedAt;
-    private final List<EdgeTable.Announcement> edges;
-    private final List<LeaseHolder> holders;
 
     KvSnapshot(
             long index,
@@ -34,10 +30,7 @@ public final class KvSnapshot implements AutoCloseable {
         this.view = view;
         this.sessions = sessions;
         this.lastDroppedPurge = purges.lastDropped();
-
-        this.cacheEntries = catalog.count();
-        this.catalogHand = catalog.hand();
-        this.catalogClearedAt = catalog.clearedAt();
+        this.catalog = catalog.position();
         this.edges = edges.list();
         this.holders = edges.holders();
     }
@@ -45,38 +38,6 @@ public final class KvSnapshot implements AutoCloseable {
     /** Returns the index of the last entry in the snapshot. */
     public long index() {
         return index;
-    }
-
-    KvTable.View view() {
-        return view;
-    }
-
-    SessionTable sessions() {
-        return sessions;
-    }
-
-    long lastDroppedPurge() {
-        return lastDroppedPurge;
-    }
-
-    long cacheEntries() {
-        return cacheEntries;
-    }
-
-    ByteString catalogHand() {
-        return catalogHand;
-    }
-
-    long catalogClearedAt() {
-        return catalogClearedAt;
-    }
-
-    List<EdgeTable.Announcement> edges() {
-        return edges;
-    }
-
-    List<LeaseHolder> holders() {
-        return holders;
     }
 
     @Override

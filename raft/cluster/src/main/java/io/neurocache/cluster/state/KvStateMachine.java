@@ -104,7 +104,7 @@ public final class KvStateMachine {
         SnapshotMeta meta =
                 new SnapshotReader(new EmptyKvTable(), sessions, purges, kept, edges).read(in);
         Catalog catalog = new Catalog(table, Catalog.MAX_ENTRIES);
-        catalog.resume(kept.count(), kept.hand(), kept.clearedAt());
+        catalog.resume(kept.position());
         catalog.setMembers(meta.configuration());
         return new KvStateMachine(
                 table, sessions, purges, catalog, edges, meta.lastIncludedIndex());
@@ -276,7 +276,7 @@ public final class KvStateMachine {
             }
             case EdgeRequest.Supersede supersede -> supersedeOnce(index, supersede);
             case EdgeRequest.Announce announce -> {
-                edges.put(index, announce.edge());
+                edges.put(index, announce.identity());
                 yield new KvResult.Announced(index);
             }
             case EdgeRequest.Drain drain ->

@@ -1,34 +1,32 @@
 package io.neurocache.cluster.state;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
-import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.Content;
-import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.EdgeRequest;
-import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.SnapshotException;
-import io.neurocache.raft.wire.ConfigurationReader;
+import io.neurocache.raft.wire.Default;
+import io.neurocache.raft.wire.Json;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,36 +37,53 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotReader {
     private static final int MAX_DEPTH = 8;
 
-    // The first versions with these parts; earlier ones are read as if there were none.
-    private static final int VERSION_WITH_PURGES = 2;
-    private static final int VERSION_WITH_EDGES = 3;
-    private static final int VERSION_WITH_HOLDERS = 5;
-
-    private static final Set<String> EDGE_FLAGS = Set.of("draining", "drained");
-
     // Base64 makes a value of 1 MiB a third longer.
     private static final int MAX_STRING = Limits.MAX_VALUE_BYTES / 3 * 4 + 16;
 
     private static final JsonFactory FACTORY =
-            JsonFactory.builder()
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                    .streamReadConstraints(
+            Json.factory(
                             StreamReadConstraints.builder()
                                     .maxNestingDepth(MAX_DEPTH)
                                     .maxStringLength(MAX_STRING)
                                     .build())
-                    .build();
+                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
 
     private final KvTable table;
     private final SessionTable sessions;
     private final PurgeHistory purges;
     private final Catalog catalog;
     private final EdgeTable edges;
-    private long lastIncludedIndex = -1;
-    private long lastIncludedTerm = -1;
-    private @Nullable Configuration configuration;
-    private long keys;
-    private long entries;
+    private long lastIncludedIndex;
+    private ByteString lastKey = ByteString.EMPTY;
+
+    record Key(
+            ByteString key, String value, @Default("null") @Nullable String encoding, long index) {}
+
+    record Session(String client, List<Result> results) {}
+
+    /** A result has one field besides its number. Only {@code actual} may be null. */
+    record Result(
+            long seq,
+            @Default long written,
+            @Default("null") @Nullable Boolean deleted,
+            @Default boolean casFailed,
+            @JsonSetter(nulls = Nulls.SET) @Nullable JsonNode actual,
+            @Default("null") @Nullable String encoding) {
+        KvResult result() {
+            if (written > 0) {
+                return new KvResult.Written(written);
+            } else if (deleted != null) {
+                return deleted ? new KvResult.Deleted() : new KvResult.NotFound();
+            } else if (casFailed) {
+                return new KvResult.CasFailedWithoutValue();
+            } else if (actual != null && actual.isTextual()) {
+                return new KvResult.CasFailed(
+                        new Content.Value(Json.decode(actual.textValue(), encoding)));
+            }
+            Check.argument(actual != null && actual.isNull(), "unknown type of result");
+            return new KvResult.CasFailed(new Content.Absent());
+        }
+    }
 
     SnapshotReader(
             KvTable table,
@@ -85,21 +100,20 @@ final class SnapshotReader {
 
     SnapshotMeta read(InputStream in) throws IOException {
         table.clear();
-        sessions.clear(0);
-
         catalog.clear();
         edges.clear();
         try (in;
                 JsonParser parser = FACTORY.createParser(in)) {
             return document(parser);
-        } catch (JsonProcessingException | ZipException | EOFException e) {
-            throw new SnapshotException("the snapshot is damaged: " + where(e), e);
-        } catch (IllegalArgumentException e) {
-            throw new SnapshotException("invalid value in the snapshot: " + e.getMessage(), e);
+        } catch (JsonProcessingException
+                | ZipException
+                | EOFException
+                | IllegalArgumentException e) {
+            throw new SnapshotException("the snapshot is damaged: " + problem(e), e);
         }
     }
 
-    private static String where(IOException e) {
+    private static String problem(Exception e) {
         return switch (e) {
             case JsonProcessingException json -> String.valueOf(json.getOriginalMessage());
             case EOFException _ -> "it ends too early";
@@ -107,294 +121,116 @@ final class SnapshotReader {
         };
     }
 
-    private SnapshotMeta document(JsonParser parser) throws IOException {
-        expect(parser.nextToken() == JsonToken.START_OBJECT, "not a JSON object");
-        expect(SnapshotWriter.FORMAT.equals(text(parser, "format")), "unknown format");
-        long version = number(parser, "version");
-        expect(version >= 1 && version <= SnapshotWriter.VERSION, "unknown version " + version);
-        lastIncludedIndex = number(parser, "lastIncludedIndex");
-        lastIncludedTerm = number(parser, "lastIncludedTerm");
-        field(parser, "configuration", JsonToken.START_OBJECT);
-        configuration = ConfigurationReader.read(parser);
-        sessions.clear(number(parser, "droppedSessions"));
-        field(parser, "sessions", JsonToken.START_ARRAY);
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            session(parser);
-        }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated sessions");
-        if (version < VERSION_WITH_PURGES) {
-            purges.resume(0);
-        } else {
-            purges(parser);
-            if (version >= VERSION_WITH_EDGES) {
-                edges(parser);
-            }
-            if (version >= VERSION_WITH_HOLDERS) {
-                holders(parser);
-            }
-            catalog(parser);
-        }
-        field(parser, "keys", JsonToken.START_ARRAY);
-        keys(parser);
-        field(parser, "end", JsonToken.START_OBJECT);
-        expect(number(parser, "sessions") == sessions.size(), "wrong number of sessions");
-        if (version >= VERSION_WITH_PURGES) {
-            expect(number(parser, "entries") == entries, "wrong number of catalog entries");
-        }
-        expect(number(parser, "keys") == keys, "wrong number of keys");
-        expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated object");
-        expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated object");
-        // Reads to the end of the stream, so that gzip verifies its checksum.
-        expect(parser.nextToken() == null, "data after the end");
-        return new SnapshotMeta(lastIncludedIndex, lastIncludedTerm, configuration);
-    }
-
-    private void keys(JsonParser parser) throws IOException {
-        ByteString last = ByteString.EMPTY;
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            ByteString key = ByteString.utf8(text(parser, "key"));
-            expect(Limits.isKey(key), "invalid key");
-            boolean inOrder = Arrays.compareUnsigned(last.array(), key.array()) < 0;
-            expect(inOrder, "keys are out of order");
-            field(parser, "value", JsonToken.VALUE_STRING);
-            String text = parser.getText();
-            String next = parser.nextFieldName();
-            boolean encoded = "encoding".equals(next);
-            ByteString value = encoded ? base64(parser, text) : ByteString.utf8(text);
-            expect(value.length() <= Limits.MAX_VALUE_BYTES, "a value is too long");
-            if (encoded) {
-                next = parser.nextFieldName();
-            }
-            expect("index".equals(next), "a key has no index");
-            expect(parser.nextToken() == JsonToken.VALUE_NUMBER_INT, "an index must be a number");
-            long index = parser.getLongValue();
-            expect(index >= 1 && index <= lastIncludedIndex, "index of a key out of range");
-            expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated key");
-            table.put(new KvEntry(key, value, index));
-            last = key;
-            keys++;
-        }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated keys");
-    }
-
-    private void catalog(JsonParser parser) throws IOException {
-        field(parser, "catalog", JsonToken.START_OBJECT);
-        long count = number(parser, "count");
-        field(parser, "hand", JsonToken.VALUE_STRING);
-        ByteString hand = ByteString.wrap(Base64.getDecoder().decode(parser.getText()));
-        expect(CatalogCells.isCatalogKey(hand), "invalid position of the catalog's hand");
-        long clearedAt = number(parser, "clearedAt");
-        expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated catalog");
-        field(parser, "entries", JsonToken.START_ARRAY);
-        ByteString last = ByteString.EMPTY;
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            KvEntry cell = CatalogCells.cell(entry(parser));
-            boolean inOrder = Arrays.compareUnsigned(last.array(), cell.key().array()) < 0;
-            expect(inOrder, "catalog entries are out of order");
-            table.put(cell);
-            last = cell.key();
-            entries++;
-        }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated catalog entries");
+    private SnapshotMeta document(JsonParser in) throws IOException {
+        Check.argument(in.nextToken() == JsonToken.START_OBJECT, "not a JSON object");
+        Check.argument(
+                SnapshotWriter.FORMAT.equals(field(in, "format", String.class)), "unknown format");
+        long version = field(in, "version", Long.class);
+        Check.argument(version == SnapshotWriter.VERSION, "unknown version", version);
+        SnapshotMeta meta =
+                new SnapshotMeta(
+                        field(in, "lastIncludedIndex", Long.class),
+                        field(in, "lastIncludedTerm", Long.class),
+                        field(in, "configuration", Configuration.class));
+        lastIncludedIndex = meta.lastIncludedIndex();
+        sessions.clear(field(in, "droppedSessions", Long.class));
+        long sessionCount = lines(in, "sessions", Session.class, this::session);
+        long dropped = field(in, "forgottenPurges", Long.class);
+        purges.resume(dropped == 0 ? 0 : checked(dropped));
+        lines(
+                in,
+                "purges",
+                SnapshotWriter.Purge.class,
+                line ->
+                        purges.add(
+                                new KvPurge(
+                                        checked(line.index()),
+                                        EdgeRequest.Purge.of(0, line.scope()))));
+        lines(
+                in,
+                "edges",
+                SnapshotWriter.Edge.class,
+                line -> edges.put(checked(line.index()), line.known()));
+        lines(in, "holders", LeaseHolder.class, edges::put);
+        Catalog.Position position = field(in, "catalog", Catalog.Position.class);
+        long entries = lines(in, "entries", CacheEntry.class, this::entry);
         // After a clean stop, the entries are in the kept table instead.
-        expect(entries == 0 || entries == count, "wrong number of catalog entries");
-        catalog.resume(count, hand, clearedAt);
+        Check.argument(
+                entries == 0 || entries == position.count(), "wrong number of catalog entries");
+        catalog.resume(position);
+        long keys = lines(in, "keys", Key.class, this::key);
+        SnapshotWriter.End end = field(in, "end", SnapshotWriter.End.class);
+        Check.argument(
+                end.equals(new SnapshotWriter.End(sessionCount, entries, keys)),
+                "wrong number of lines");
+        Check.argument(in.nextToken() == JsonToken.END_OBJECT, "unterminated object");
+        // Reads to the end of the stream, so that gzip verifies its checksum.
+        Check.argument(in.nextToken() == null, "data after the end");
+        return meta;
     }
 
-    private CacheEntry entry(JsonParser parser) throws IOException {
-        ByteString key = ByteString.utf8(text(parser, "key"));
-        expect(Limits.isPurgeName(key), "invalid cache key");
-        long size = number(parser, "size");
-        ByteString hash = ByteString.wrap(HexFormat.of().parseHex(text(parser, "hash")));
-        CacheObject object = new CacheObject(size, hash, number(parser, "expires"));
-        long count = number(parser, "count");
-        long used = number(parser, "used");
-        String next = parser.nextFieldName();
-        long put = 0;
-        long version = 0;
-        if ("put".equals(next)) {
-            expect(parser.nextToken() == JsonToken.VALUE_NUMBER_INT, "an index must be a number");
-            put = parser.getLongValue();
-            expect(put >= 1 && put <= lastIncludedIndex, "index of a PUT out of range");
-            version = number(parser, "version");
-            next = parser.nextFieldName();
-        }
-        boolean areEdges = "edges".equals(next) && parser.nextToken() == JsonToken.START_ARRAY;
-        expect(areEdges, "a catalog entry has no edges");
-        int[] edges = new int[CatalogCells.MAX_EDGES];
-        int length = 0;
-        while (parser.nextToken() == JsonToken.VALUE_NUMBER_INT) {
-            expect(length < edges.length, "too many edges in a catalog entry");
-            edges[length] = parser.getIntValue();
-            expect(length == 0 || edges[length] > edges[length - 1], "edges are out of order");
-            length++;
-        }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated edges of a catalog entry");
-        long index = number(parser, "index");
-        expect(index >= 1 && index <= lastIncludedIndex, "index of a catalog entry out of range");
-        expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated catalog entry");
-        return new CacheEntry(
-                key, object, count, used, index, put, version, Arrays.copyOf(edges, length));
+    private static <T> T field(JsonParser in, String name, Class<T> type) throws IOException {
+        moveTo(in, name);
+        return JsonRecords.exactReader(type).read(in);
     }
 
-    private void edges(JsonParser parser) throws IOException {
-        field(parser, "edges", JsonToken.START_ARRAY);
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            long index = number(parser, "index");
-            expect(index >= 1 && index <= lastIncludedIndex, "index of an edge out of range");
-            edges.put(index, edge(parser));
+    /** Reads the items of a list one at a time, and returns their number. */
+    private static <T> long lines(JsonParser in, String name, Class<T> type, Consumer<T> consumer)
+            throws IOException {
+        Check.argument(moveTo(in, name) == JsonToken.START_ARRAY, name + " must be a list");
+        JsonRecords.Reader<T> reader = JsonRecords.exactReader(type);
+        long count = 0;
+        for (; in.nextToken() != JsonToken.END_ARRAY; count++) {
+            consumer.accept(reader.read(in));
         }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated edges");
+        return count;
     }
 
-    private void holders(JsonParser parser) throws IOException {
-        field(parser, "holders", JsonToken.START_ARRAY);
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            long index = number(parser, "index");
-            int member = (int) number(parser, "member");
-            long lease = number(parser, "lease_ms");
-            edges.put(new LeaseHolder(index, member, lease, number(parser, "stale_ms")));
-            expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated holder");
-        }
+    private static JsonToken moveTo(JsonParser in, String name) throws IOException {
+        Check.argument(name.equals(in.nextFieldName()), "missing or misplaced \"" + name + "\"");
+        return in.nextToken();
     }
 
-    /** Reads an edge up to the end of its object. */
-    private static KnownEdge edge(JsonParser parser) throws IOException {
-        long member = number(parser, "member");
-        expect(member >= 1 && member <= Integer.MAX_VALUE, "invalid member id of an edge");
-        String address = text(parser, "edge");
-        field(parser, "fingerprints", JsonToken.START_ARRAY);
-        List<ByteString> fingerprints = new ArrayList<>();
-        while (parser.nextToken() == JsonToken.VALUE_STRING) {
-            fingerprints.add(ByteString.wrap(HexFormat.of().parseHex(parser.getText())));
-        }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated fingerprints");
-        Set<String> flags = new HashSet<>();
-        for (String flag = parser.nextFieldName(); flag != null; flag = parser.nextFieldName()) {
-            expect(parser.nextToken() == JsonToken.VALUE_TRUE, "invalid flag of an edge");
-            expect(EDGE_FLAGS.contains(flag) && flags.add(flag), "invalid flag of an edge");
-        }
-        expect(parser.hasToken(JsonToken.END_OBJECT), "unterminated edge");
-        EdgeIdentity identity =
-                new EdgeIdentity((int) member, address, fingerprints, flags.contains("draining"));
-        return new KnownEdge(identity, flags.contains("drained"));
+    private long checked(long index) {
+        Check.argument(index >= 1 && index <= lastIncludedIndex, "index out of range", index);
+        return index;
     }
 
-    private void purges(JsonParser parser) throws IOException {
-        long lastDropped = number(parser, "forgottenPurges");
-        expect(lastDropped >= 0 && lastDropped <= lastIncludedIndex, "purge index out of range");
-        purges.resume(lastDropped);
-        field(parser, "purges", JsonToken.START_ARRAY);
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            long index = number(parser, "index");
-            expect(index >= 1 && index <= lastIncludedIndex, "purge index out of range");
-            purges.add(new KvPurge(index, purge(parser)));
-        }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated purges");
-    }
-
-    /** Reads a purge up to the end of its object. */
-    private static EdgeRequest.Purge purge(JsonParser parser) throws IOException {
-        String kind = String.valueOf(parser.nextFieldName());
-        List<ByteString> names = new ArrayList<>();
-        EdgeRequest.Purge.@Nullable Target target = null;
-        for (EdgeRequest.Purge.Target each : EdgeRequest.Purge.Target.values()) {
-            target = each.text().equals(kind) ? each : target;
-        }
-        expect(target != null, "unknown purge target");
-        JsonToken token = parser.nextToken();
-        if (token == JsonToken.START_ARRAY) {
-            while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                names.add(ByteString.utf8(parser.getText()));
-            }
-            expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated names of a purge");
-        } else if (token == JsonToken.VALUE_STRING) {
-            names.add(ByteString.utf8(parser.getText()));
-        }
-        String next = parser.nextFieldName();
-        boolean isSoft = next != null;
-        if (isSoft) {
-            expect(
-                    "soft".equals(next) && parser.nextToken() == JsonToken.VALUE_TRUE,
-                    "invalid flag");
-            expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated purge");
-        }
-        return new EdgeRequest.Purge(0, Objects.requireNonNull(target), names, isSoft);
-    }
-
-    private void session(JsonParser parser) throws IOException {
-        String client = text(parser, "client");
-        expect(Limits.isClient(client), "invalid client name");
+    private void session(Session line) {
+        Check.argument(Limits.isClient(line.client()), "invalid client name");
         ClientSession session = new ClientSession();
-        field(parser, "results", JsonToken.START_ARRAY);
-        long last = 0;
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            long seq = number(parser, "seq");
-            expect(seq > last, "results of a session are out of order");
-            session.record(seq, result(parser));
-            last = seq;
+        for (Result each : line.results()) {
+            Check.argument(each.seq() > session.lastSeq(), "results of a session are out of order");
+            session.record(each.seq(), each.result());
         }
-        expect(parser.hasToken(JsonToken.END_ARRAY), "unterminated results of a session");
-        expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated session");
-        sessions.add(client, session);
+        sessions.add(line.client(), session);
     }
 
-    /** Reads a result up to the end of its object. */
-    private static KvResult result(JsonParser parser) throws IOException {
-        String kind = String.valueOf(parser.nextFieldName());
-        JsonToken token = parser.nextToken();
-        KvResult result =
-                switch (kind) {
-                    case "written" -> new KvResult.Written(parser.getLongValue());
-                    case "deleted" ->
-                            token == JsonToken.VALUE_TRUE
-                                    ? new KvResult.Deleted()
-                                    : new KvResult.NotFound();
-                    case "casFailed" -> new KvResult.CasFailedWithoutValue();
-                    case "actual" -> new KvResult.CasFailed(new Content.Absent());
-                    default -> throw new SnapshotException("unknown type of result");
-                };
-        if (kind.equals("actual") && token == JsonToken.VALUE_STRING) {
-            return new KvResult.CasFailed(new Content.Value(lastValue(parser)));
+    private void entry(CacheEntry entry) {
+        Check.argument(Limits.isPurgeName(entry.key()), "invalid cache key");
+        checked(entry.index());
+        // Only an upload has a version.
+        if (entry.putIndex() != 0 || entry.version() != 0) {
+            checked(entry.putIndex());
         }
-        expect(parser.nextToken() == JsonToken.END_OBJECT, "unterminated result");
-        return result;
-    }
-
-    /** Reads a value and its optional encoding, up to the end of the object. */
-    private static ByteString lastValue(JsonParser parser) throws IOException {
-        String text = parser.getText();
-        boolean encoded = parser.nextFieldName() != null;
-        ByteString value = encoded ? base64(parser, text) : ByteString.utf8(text);
-        boolean ended = !encoded || parser.nextToken() == JsonToken.END_OBJECT;
-        expect(ended, "unterminated value");
-        return value;
-    }
-
-    private static ByteString base64(JsonParser parser, String text) throws IOException {
-        parser.nextToken();
-        expect("base64".equals(parser.getText()), "unknown encoding");
-        return ByteString.wrap(Base64.getDecoder().decode(text));
-    }
-
-    private static String text(JsonParser parser, String name) throws IOException {
-        field(parser, name, JsonToken.VALUE_STRING);
-        return parser.getText();
-    }
-
-    private static long number(JsonParser parser, String name) throws IOException {
-        field(parser, name, JsonToken.VALUE_NUMBER_INT);
-        return parser.getLongValue();
-    }
-
-    private static void field(JsonParser parser, String name, JsonToken token) throws IOException {
-        boolean found = name.equals(parser.nextFieldName()) && parser.nextToken() == token;
-        expect(found, "missing or misplaced \"" + name + "\"");
-    }
-
-    private static void expect(boolean condition, String problem) throws SnapshotException {
-        if (!condition) {
-            throw new SnapshotException("the snapshot is damaged: " + problem);
+        for (int i = 1; i < entry.edges().length; i++) {
+            Check.argument(entry.edges()[i] > entry.edges()[i - 1], "edges are out of order");
         }
+        put(CatalogCells.cell(entry));
+    }
+
+    private void key(Key line) {
+        ByteString value = Json.decode(line.value(), line.encoding());
+        Check.argument(Limits.isKey(line.key()), "invalid key");
+        Check.argument(value.length() <= Limits.MAX_VALUE_BYTES, "a value is too long");
+        put(new KvEntry(line.key(), value, checked(line.index())));
+    }
+
+    /** In the table as in the file, the catalog's cells come before all keys. */
+    private void put(KvEntry cell) {
+        boolean isInOrder = Arrays.compareUnsigned(lastKey.array(), cell.key().array()) < 0;
+        Check.argument(isInOrder, "keys are out of order");
+        table.put(cell);
+        lastKey = cell.key();
     }
 }

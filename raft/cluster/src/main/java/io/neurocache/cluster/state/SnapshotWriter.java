@@ -1,17 +1,22 @@
 package io.neurocache.cluster.state;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.base.Check;
-import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Content;
-import io.neurocache.cluster.protocol.LeaseHolder;
-import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.EdgeIdentity;
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.KnownEdge;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.wire.ByteSink;
+import io.neurocache.raft.wire.Default;
+import io.neurocache.raft.wire.Encoded;
+import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.JsonText;
-import io.neurocache.raft.wire.PeerWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /**
  * Writes a snapshot as JSON, with a line for each session and each key, so that only one of them
@@ -31,6 +36,34 @@ public final class SnapshotWriter {
 
     /** The number of catalog entries; negative while they are being written. */
     private long entries = -1;
+
+    record Purge(long index, @JsonUnwrapped EdgeRequest.Purge.Scope scope) {}
+
+    record Edge(
+            long index,
+            int member,
+            String edge,
+            @Encoded(Encoded.As.HEX) List<ByteString> fingerprints,
+            @Default boolean draining,
+            @Default boolean drained) {
+        static Edge of(EdgeTable.Announcement last) {
+            EdgeIdentity edge = last.edge().identity();
+            return new Edge(
+                    last.index(),
+                    edge.member(),
+                    edge.address(),
+                    edge.fingerprints(),
+                    edge.isDraining(),
+                    last.edge().isDrained());
+        }
+
+        KnownEdge known() {
+            return new KnownEdge(new EdgeIdentity(member, edge, fingerprints, draining), drained);
+        }
+    }
+
+    /** The numbers of lines, which reveal an incomplete file. */
+    record End(long sessions, long entries, long keys) {}
 
     private SnapshotWriter(OutputStream out) {
         this.out = out;
@@ -59,42 +92,41 @@ public final class SnapshotWriter {
         line.ascii("{\"format\":\"").ascii(FORMAT).ascii("\",\"version\":").number(VERSION);
         line.ascii(",\"lastIncludedIndex\":").number(meta.lastIncludedIndex());
         line.ascii(",\"lastIncludedTerm\":").number(meta.lastIncludedTerm());
-        PeerWriter.configuration(line.ascii(",\"configuration\":"), meta.configuration());
-        line.ascii(",\n\"droppedSessions\":").number(snapshot.sessions().dropped());
-        line.ascii(",\n\"sessions\":[");
-        lines = 0;
-        snapshot.sessions().forEach(this::session);
-        line.ascii("\n],\n\"forgottenPurges\":").number(snapshot.lastDroppedPurge());
-        line.ascii(",\n\"purges\":[");
-        lines = 0;
-        snapshot.view().scan(this::purge);
+        JsonRecords.write(meta.configuration(), line.ascii(",\"configuration\":"));
+        line.ascii(",\n\"droppedSessions\":").number(snapshot.sessions.dropped());
+        beginList(",\n\"sessions\":[");
+        snapshot.sessions.forEach(this::session);
+        line.ascii("\n],\n\"forgottenPurges\":").number(snapshot.lastDroppedPurge);
+        beginList(",\n\"purges\":[");
+        snapshot.view.scan(this::purge);
         long purges = lines;
-        line.ascii("\n],\n\"edges\":[");
-        lines = 0;
-        snapshot.edges().forEach(this::edge);
-        line.ascii("\n],\n\"holders\":[");
-        lines = 0;
-        snapshot.holders().forEach(this::holder);
-        line.ascii("\n],\n\"catalog\":{\"count\":").number(snapshot.cacheEntries());
-        JsonText.base64(line.ascii(",\"hand\":"), snapshot.catalogHand());
-        line.ascii(",\"clearedAt\":").number(snapshot.catalogClearedAt());
-        line.ascii("},\n\"entries\":[");
-        lines = 0;
-        snapshot.view().scan(this::inOrder);
+        beginList("\n],\n\"edges\":[");
+        snapshot.edges.forEach(each -> add(Edge.of(each)));
+        beginList("\n],\n\"holders\":[");
+        snapshot.holders.forEach(this::add);
+        JsonRecords.write(snapshot.catalog, line.ascii("\n],\n\"catalog\":"));
+        beginList(",\n\"entries\":[");
+        snapshot.view.scan(this::inOrder);
         beginKeys();
-        long all = snapshot.view().size();
-        Check.invariant(all == 0 || entries == snapshot.cacheEntries(), "missing entries", entries);
+        long all = snapshot.view.size();
+        Check.invariant(
+                all == 0 || entries == snapshot.catalog.count(), "missing entries", entries);
         Check.invariant(purges + entries + lines == all, "missing keys", lines);
-        line.ascii("\n],\n\"end\":{\"sessions\":").number(snapshot.sessions().size());
-        line.ascii(",\"entries\":").number(entries);
-        line.ascii(",\"keys\":").number(lines).ascii("}}\n");
+        line.ascii("\n],\n\"end\":");
+        JsonRecords.write(new End(snapshot.sessions.size(), entries, lines), line);
+        line.ascii("}\n");
         flush();
+    }
+
+    private void beginList(String text) {
+        line.ascii(text);
+        lines = 0;
     }
 
     /** Writes the next cell of the table: first the catalog entries, then the keys. */
     private boolean inOrder(KvEntry cell) {
         if (CatalogCells.isCatalogKey(cell.key())) {
-            entry(CatalogCells.entry(cell));
+            add(CatalogCells.entry(cell));
         } else if (!PurgeHistory.isPurge(cell)) {
             beginKeys();
             key(cell);
@@ -105,16 +137,16 @@ public final class SnapshotWriter {
     private void beginKeys() {
         if (entries < 0) {
             entries = lines;
-            lines = 0;
-            line.ascii("\n],\n\"keys\":[");
+            beginList("\n],\n\"keys\":[");
         }
     }
 
-    private void entry(CacheEntry entry) {
+    private void add(Object record) {
         next();
-        ReplyWriter.entry(line, entry);
+        JsonRecords.write(record, line);
     }
 
+    /** Keys and sessions are written by hand: they are most of the file, and may be binary. */
     private void key(KvEntry entry) {
         next();
         JsonText.string(line.ascii("{\"key\":"), entry.key());
@@ -122,32 +154,12 @@ public final class SnapshotWriter {
         line.ascii(",\"index\":").number(entry.index()).write('}');
     }
 
-    private void holder(LeaseHolder holder) {
-        next();
-        line.ascii("{\"index\":")
-                .number(holder.index())
-                .ascii(",\"member\":")
-                .number(holder.member());
-        line.ascii(",\"lease_ms\":").number(holder.leaseMillis());
-        line.ascii(",\"stale_ms\":").number(holder.staleMillis()).write('}');
-    }
-
-    private void edge(EdgeTable.Announcement announcement) {
-        next();
-        line.ascii("{\"index\":").number(announcement.index());
-        announcement.edge().identity().writeFields(line);
-        line.ascii(announcement.edge().isDrained() ? ",\"drained\":true}" : "}");
-    }
-
     /** Writes the next cell of the table if it is a purge. Returns whether it is. */
     private boolean purge(KvEntry cell) {
         if (!PurgeHistory.isPurge(cell)) {
             return false;
         }
-        next();
-        line.ascii("{\"index\":").number(cell.index());
-        PurgeHistory.purge(cell).purge().writeFields(line);
-        line.write('}');
+        add(new Purge(cell.index(), PurgeHistory.purge(cell).purge().scope()));
         return true;
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.cluster.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,6 +67,9 @@ class RequestProperties {
             return request;
         } catch (WireException e) {
             assertNotEquals("", e.getMessage());
+            assertFalse(
+                    e.getMessage().matches("(?s).*(java\\.|fasterxml|neurocache\\.).*"),
+                    e.getMessage());
             assertNotNull(e.code());
             return null;
         }

@@ -243,6 +243,63 @@ class RequestReaderTest {
                 ClusterText.request("{\"id\":7,\"op\":\"status\",\"x\":\"" + padding + "\"}"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    "op":"fence"                                 | "member" is missing or null
+                    "op":"readSnapshot","index":1                | "offset" is missing or null
+                    "op":"pending","index":null                  | "index" is missing or null
+                    "op":"pending","index":-1                    | "index" must be from 0 to 9223372036854775807, not -1
+                    "op":"pending","index":1.5                   | "index" must be an integer
+                    "op":"pending","index":"1"                   | "index" must be an integer
+                    "op":"pending","index":""                    | "index" must be an integer
+                    "op":"pending","index":1,"index":2           | duplicate field, or invalid JSON
+                    "op":"fence","member":4294967297             | "member" is out of range
+                    "op":"drain","member":1,"draining":1         | "draining" must be true or false
+                    "op":"drain","member":1,"draining":null      | "draining" must be true or false
+                    "op":"scan","read":"dirty"                   | "read" must be one of ["linearizable","stale"]
+                    "op":"scan","read":1                         | "read" must be one of ["linearizable","stale"]
+                    "op":"addMember","member":1,"raft":7         | "raft" must be a string
+                    "op":"prefetch","keys":"a"                   | "keys" must be a list
+                    "op":"prefetch","keys":[]                    | "keys" must have 1 to 1000 items, not 0
+                    "op":"prefetch","keys":["a",1]               | an item of "keys" must be a string
+                    "op":"prefetch","keys":["a"],"members":[null]| an item of "members" is missing or null
+                    "op":"purge","all":false                     | "all" must be true
+                    "op":"purge","tags":[null]                   | an item of "tags" is missing or null
+                    "op":"purge","all":true,"prefix":"a"         | a purge needs exactly one of "keys", "prefix", "tags", "all"
+                    "op":"purge"                                 | a purge needs exactly one of "keys", "prefix", "tags", "all"
+                    "op":"announce","member":1,"edge":"h:1"      | "fingerprints" is missing or null
+                    "op":"touch","member":1,"touched":["a"]      | "touched" must list key and count of each object in turn
+                    """)
+    void errorsNameTheFieldAndWhatIsAccepted(String fields, String message) {
+        WireException e = rejected("{\"id\":7," + fields + "}");
+
+        assertEquals(message, e.getMessage());
+        assertEquals(ErrorCode.INVALID_REQUEST, e.code());
+        assertEquals(7, e.id());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a\\n", "\\ud800"})
+    void namesOfPurgesAreCheckedLikeKeys(String name) {
+        rejected(
+                ErrorCode.INVALID_KEY,
+                7,
+                "{\"id\":7,\"op\":\"purge\",\"tags\":[\"" + name + "\"]}");
+    }
+
+    @Test
+    void longListsAreRejectedBeforeTheyAreInMemory() {
+        String keys = "\"a\",".repeat(3_000_000);
+
+        WireException e = rejected("{\"id\":7,\"keys\":[" + keys + "\"a\"],\"op\":\"purge\"}");
+
+        assertEquals("an object may have at most 65536 names and values", e.getMessage());
+    }
+
     @Test
     void nestingDepthIsLimited() throws WireException {
         String start = "{\"id\":7,\"op\":\"status\",\"x\":";

@@ -283,7 +283,7 @@ class PurgeIT {
         }
         try (Client client = servers.client(servers.leader())) {
             client.sendFrame(
-                    "{\"id\":9,\"op\":\"place\",\"member\":1,\"placed\":[],\"removed\":[]}");
+                    "{\"id\":9,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[],\"removed\":[]}");
             Reply.Failed failed = assertInstanceOf(Reply.Failed.class, client.receive());
             assertEquals(ErrorCode.UNAUTHORIZED, failed.code());
         }

@@ -27,7 +27,7 @@ enum ServerBug {
                     "if (unansweredHellos == MAX_UNANSWERED_HELLOS) {",
                     "if (unansweredHellos < 0) {")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            17,
+            122,
             edit(
                     "raft/SnapshotReceiver.java",
                     "boolean wasWriting = isWriting; isWriting = false; if (!wasWriting || transfer"
@@ -85,7 +85,7 @@ enum ServerBug {
                     "for (long back = 0; back < ahead; back++) { clear(seq - back); }",
                     "for (long each = seq - ahead + 1; each <= seq; each++) { clear(each); }")),
     LEADER_WITH_A_FULL_DISK(
-            17, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
+            122, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
             50,
             edit(

@@ -274,7 +274,7 @@ class CatalogTest {
 
     private static void placeLogo(Rig rig, int member) {
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":%d,\"placed\":[\"logo\",1,\"%s\",1],\"removed\":[]}"
+                "{\"id\":1,\"op\":\"place\",\"member\":%d,\"applied\":99,\"placed\":[\"logo\",1,\"%s\",1],\"removed\":[]}"
                         .formatted(member, "00".repeat(32)));
     }
 
@@ -314,7 +314,7 @@ class CatalogTest {
         Rig rig = new Rig();
         rig.ask("{\"id\":1,\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}");
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":1,\"placed\":[\"c\",1,\"%s\",1],\"removed\":[]}"
+                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[\"c\",1,\"%s\",1],\"removed\":[]}"
                         .formatted("00".repeat(32)));
         assertEquals(1, rig.machine.keys());
         List<CacheEntry> entries = new ArrayList<>();

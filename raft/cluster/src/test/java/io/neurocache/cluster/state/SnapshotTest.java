@@ -36,11 +36,11 @@ class SnapshotTest {
         rig.ask("{\"id\":1,\"op\":\"purge\",\"prefix\":\"img/\"}");
         rig.ask("{\"id\":1,\"op\":\"purge\",\"all\":true}");
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":1,\"placed\":[\"img/a\",5,\"%s\",60,\"img/b\",6,\"%s\",61],\"removed\":[]}"
+                "{\"id\":1,\"op\":\"place\",\"member\":1,\"applied\":99,\"placed\":[\"img/a\",5,\"%s\",60,\"img/b\",6,\"%s\",61],\"removed\":[]}"
                         .formatted(HASH, HASH));
         rig.ask("{\"id\":1,\"op\":\"touch\",\"member\":1,\"touched\":[\"img/a\",3,\"none\",1]}");
         rig.ask(
-                "{\"id\":1,\"op\":\"place\",\"member\":2,\"placed\":[\"img/a\",5,\"%s\",60],\"removed\":[\"img/b\"]}"
+                "{\"id\":1,\"op\":\"place\",\"member\":2,\"applied\":99,\"placed\":[\"img/a\",5,\"%s\",60],\"removed\":[\"img/b\"]}"
                         .formatted(HASH));
         rig.ask(
                 "{\"id\":1,\"op\":\"announce\",\"member\":1,\"edge\":\"127.0.0.1:8080\",\"fingerprints\":[\"%s\"]}"
@@ -162,11 +162,11 @@ class SnapshotTest {
                 "\"version\":5; \"version\":6",
                 "\"version\":5; \"version\":0",
                 "\"version\":5; \"version\":1",
-                "\"version\":5; \"version\":2",
+                "\"version\":5; \"version\":4",
                 "\"member\":1; \"member\":0",
-                "\"member\":1,; \"member\":1,\"draining\":true,",
-                "\"draining\":true; \"draining\":false",
-                "\"drained\":true; \"drained\":false",
+                "\"member\":1,; \"draining\":true,",
+                "\"draining\":true; \"draining\":1",
+                "\"drained\":true; \"drained\":1",
                 "\"drained\":true; \"drowned\":true",
                 "\"drained\":true; \"drained\":true,\"drained\":true",
                 "\"fingerprints\":[; \"fingerprints\":[1,",
@@ -186,7 +186,7 @@ class SnapshotTest {
                 "\"put\":14; \"put\":0",
                 "\"put\":14; \"put\":\"14\"",
                 "\"put\":14; \"set\":14",
-                "\"soft\":true; \"soft\":false",
+                "\"soft\":true; \"soft\":1",
                 "[\"a\",\"ä\"]; []",
                 "\"keys\":2; \"keys\":3",
                 "\"sessions\":3; \"sessions\":1",

@@ -23,6 +23,7 @@ import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
 import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.ByteSink;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -98,6 +99,7 @@ public final class RaftServer implements AutoCloseable {
     }
 
     private void open(Function<Driver, RaftListener> application) throws IOException {
+        JsonRecords.load();
         RaftStorage opened = new ServerFiles(config, environment, machine).open(new OnLoop());
         storage = opened;
         EventLoopGroup loop = threads.loop();

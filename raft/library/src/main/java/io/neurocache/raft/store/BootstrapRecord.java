@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
  * <p>Until the log has a configuration, the server uses the members from its settings. If those
  * changed between two starts, two clusters could emerge and one could overwrite entries that the
  * other acknowledged. This record makes such a start fail. It is text, with a line for each fact
- * and a CRC-32C of all previous lines. Clusters without learners use the format from before
- * learners were supported.
+ * and a CRC-32C of all previous lines. The line of the learners is omitted if there are none.
  *
  * <p>Immutable; safe from any thread.
  *

@@ -1,8 +1,6 @@
 package io.neurocache.raft.wire;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.neurocache.raft.ByteString;
-import java.io.IOException;
 import java.util.Set;
 
 /** Reads and writes {@link AuthFrame}s. Safe from any thread. */
@@ -13,7 +11,7 @@ public final class AuthFrames {
     /** The size of a nonce and of a proof, which is an HMAC-SHA-256. */
     private static final int BYTES = 32;
 
-    private static final Set<String> KNOWN = Set.of("id", "op", "ok", "nonce", "proof");
+    private static final Set<String> KNOWN = Set.of("id", "op", "ok", "error", "nonce", "proof");
     private static final String NO_PROOF = "the server did not prove that it knows the secret";
 
     private AuthFrames() {}
@@ -58,10 +56,9 @@ public final class AuthFrames {
     public static AuthFrame readFromClient(byte[] bytes, int offset, int length)
             throws WireException {
         Fields fields = fields(bytes, offset, length);
-        long id = fields.number("id", WireException.NO_ID);
-        if (id < 0 || !"auth".equals(fields.string("op"))) {
-            throw WireException.rejected(
-                    ErrorCode.UNAUTHORIZED, "authenticate with the cluster's secret first", id);
+        long id = fields.id();
+        if (id == WireException.NO_ID || !fields.is("op", "auth")) {
+            throw fields.invalid("authenticate with the cluster's secret first");
         }
         return fields.has("nonce")
                 ? new AuthFrame.Begin(id, bytes(fields, "nonce"))
@@ -81,12 +78,13 @@ public final class AuthFrames {
                     : new AuthFrame.Refused(ErrorCode.UNAUTHORIZED, NO_PROOF);
         }
         Fields fields = fields(bytes, offset, length);
-        long id = fields.number("id", WireException.NO_ID);
-        if (!Boolean.TRUE.equals(fields.bool("ok"))) {
-            ErrorReply error = ErrorReply.read(bytes, offset, length);
-            return error == null
-                    ? new AuthFrame.Refused(ErrorCode.UNAUTHORIZED, NO_PROOF)
-                    : new AuthFrame.Refused(error.code(), error.message());
+        long id = fields.id();
+        Fields error = fields.error();
+        if (error != null) {
+            ErrorReply reply = ErrorReply.of(error);
+            return new AuthFrame.Refused(reply.code(), reply.message());
+        } else if (!fields.is("ok", true)) {
+            return new AuthFrame.Refused(ErrorCode.UNAUTHORIZED, NO_PROOF);
         }
         return fields.has("proof")
                 ? new AuthFrame.Challenge(id, bytes(fields, "nonce"), bytes(fields, "proof"))
@@ -94,33 +92,15 @@ public final class AuthFrames {
     }
 
     private static Fields fields(byte[] bytes, int offset, int length) throws WireException {
-        Fields fields = new Fields();
-        try (JsonParser parser = Json.parser(bytes, offset, length)) {
-            parser.nextToken();
-            fields.read(parser, KNOWN);
-            if (parser.nextToken() != null) {
-                throw new IOException("data after the object");
-            }
-        } catch (IOException e) {
-            throw unauthorized("the frame must be a single JSON object in UTF-8");
-        }
-        if (fields.duplicate() != null) {
-            throw unauthorized("duplicate field \"" + fields.duplicate() + "\"");
-        }
-        return fields;
+        return Fields.of(ByteString.wrap(bytes, offset, length), KNOWN, ErrorCode.UNAUTHORIZED);
     }
 
     /** Reads a nonce or a proof. */
     private static ByteString bytes(Fields fields, String name) throws WireException {
-        String text = fields.string(name);
-        ByteString decoded = text == null ? null : Json.decodeBase64(text);
-        if (decoded == null || decoded.length() != BYTES) {
-            throw unauthorized("\"" + name + "\" must be 32 bytes in base64");
+        ByteString decoded = fields.decode(name, "base64");
+        if (decoded.length() != BYTES) {
+            throw fields.invalid(name, "must be 32 bytes in base64");
         }
         return decoded;
-    }
-
-    private static WireException unauthorized(String message) {
-        return WireException.rejected(ErrorCode.UNAUTHORIZED, message, WireException.NO_ID);
     }
 }

@@ -79,7 +79,8 @@ final class EntryScanner {
             }
             return new Payload.Command(ByteString.wrap(Arrays.copyOfRange(bytes, start, position)));
         }
-        try (JsonParser parser = Json.peerParser(bytes, start, position - start)) {
+        try (JsonParser parser =
+                Json.strictParser(ByteString.wrap(bytes, start, position - start))) {
             return ownEntry(parser);
         } catch (IOException e) {
             throw PeerReader.invalid("an internal entry must be Noop or Reconfigure");
@@ -93,8 +94,7 @@ final class EntryScanner {
         if ("Noop".equals(kind)) {
             payload = new Payload.Noop();
         } else if ("Reconfigure".equals(kind) && parser.nextToken() == JsonToken.START_OBJECT) {
-            Configuration configuration = ConfigurationReader.read(parser);
-            payload = new Payload.Reconfigure(configuration);
+            payload = new Payload.Reconfigure(JsonRecords.read(parser, Configuration.class));
         } else {
             throw new IOException("unknown");
         }

@@ -1,10 +1,6 @@
 package io.neurocache.raft.wire;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The reason why a request failed. Immutable; safe from any thread.
@@ -12,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leader's Raft address if the code is {@link ErrorCode#NOT_LEADER}, else empty
  */
 public record ErrorReply(ErrorCode code, String message, String leader) {
-    private static final Set<String> KNOWN = Set.of("code", "message", "leader");
+    static final Set<String> FIELDS = Set.of("code", "message", "leader", "actual", "encoding");
 
     /** Creates an error that names no leader. */
     public ErrorReply(ErrorCode code, String message) {
@@ -50,36 +46,16 @@ public record ErrorReply(ErrorCode code, String message, String leader) {
     }
 
     /**
-     * Reads a reply. Returns null if it has no error of a known code.
+     * Reads the {@linkplain Fields#error error} of a reply.
      *
-     * @throws WireException if the frame is not JSON
+     * @throws WireException if a field is missing or the code is unknown
      */
-    public static @Nullable ErrorReply read(byte[] bytes, int offset, int length)
-            throws WireException {
-        Fields error = new Fields();
-        try (JsonParser parser = Json.parser(bytes, offset, length)) {
-            parser.nextToken();
-            for (String name = parser.nextFieldName();
-                    name != null;
-                    name = parser.nextFieldName()) {
-                if (parser.nextToken() == JsonToken.START_OBJECT && name.equals("error")) {
-                    error.read(parser, KNOWN);
-                } else {
-                    parser.skipChildren();
-                }
-            }
-        } catch (IOException e) {
-            throw WireException.rejected(
-                    ErrorCode.INTERNAL,
-                    "the reply must be a single JSON object in UTF-8",
-                    WireException.NO_ID);
+    public static ErrorReply of(Fields error) throws WireException {
+        ErrorCode code = ErrorCode.of(error.string("code"));
+        if (code == null) {
+            throw error.invalid("unknown error code");
         }
-        String text = error.string("code");
-        String message = error.string("message");
-        String leader = error.string("leader");
-        ErrorCode code = text == null ? null : ErrorCode.of(text);
-        return code == null || message == null
-                ? null
-                : new ErrorReply(code, message, leader == null ? "" : leader);
+        String leader = code == ErrorCode.NOT_LEADER ? error.string("leader") : "";
+        return new ErrorReply(code, error.string("message"), leader);
     }
 }

@@ -2,150 +2,179 @@ package io.neurocache.raft.wire;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.exc.InputCoercionException;
+import io.neurocache.raft.ByteString;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known fields of a JSON object: scalars and lists of scalars. They are collected before they
- * are interpreted, because the operation, which determines their types, may come last.
+ * The known scalar fields of a frame. They are collected before they are interpreted, because the
+ * operation, which determines their types, may come last. Each accessor checks the type, and throws
+ * an error that names the field.
  *
- * <p>A duplicate known field is an error. Unknown fields are ignored. Confined to one thread.
+ * <p>Unknown fields are ignored. Of lists and objects only the presence is noted, except for the
+ * {@code error} of a reply. Confined to one thread.
  */
 public final class Fields {
-    /** Values that are neither a string, a 64-bit integer, a boolean nor a list of these. */
+    /** Values that are neither a string, a 64-bit integer nor a boolean. */
     private enum Special {
         NULL,
         UNSUPPORTED
     }
 
+    private final Set<String> known;
+    private final ErrorCode code;
     private final Map<String, Object> values = new HashMap<>();
     private @Nullable String duplicate;
 
-    /** Creates an empty set of fields. */
-    public Fields() {}
+    /** Creates an empty set of fields, whose errors have this code. */
+    Fields(Set<String> known, ErrorCode code) {
+        this.known = known;
+        this.code = code;
+    }
 
-    /** Reads all fields up to the end of the object. The parser must be at its start. */
-    public void read(JsonParser parser, Set<String> known) throws IOException {
+    /**
+     * Reads a frame that has not been checked.
+     *
+     * @param code the code of all errors, also of those that the accessors throw
+     * @throws WireException if it is not one JSON object, or has a known field twice
+     */
+    public static Fields of(ByteString frame, Set<String> known, ErrorCode code)
+            throws WireException {
+        Fields fields = new Fields(known, code);
+        try (JsonParser parser = Json.parser(frame.backing(), frame.offset(), frame.length())) {
+            parser.nextToken();
+            fields.read(parser);
+            if (parser.nextToken() != null) {
+                throw new IOException("data after the object");
+            }
+        } catch (IOException e) {
+            throw fields.invalid("the frame must be a single JSON object in UTF-8");
+        }
+        fields.checkNoDuplicate();
+        return fields;
+    }
+
+    private Fields read(JsonParser parser) throws IOException {
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            addIfKnown(known, name, parser, parser.nextToken());
+            add(name, parser, parser.nextToken());
         }
-        if (!parser.hasToken(JsonToken.END_OBJECT)) {
-            throw new IOException("unterminated object");
-        }
+        return this;
     }
 
     /** Stores the value at the parser's position if the field is known, and skips the value. */
-    public void addIfKnown(
-            Set<String> known, String name, JsonParser parser, @Nullable JsonToken token)
-            throws IOException {
-        if (known.contains(name)) {
-            add(name, value(parser, token));
+    void add(String name, JsonParser parser, @Nullable JsonToken token) throws IOException {
+        if (known.contains(name)
+                && values.putIfAbsent(name, value(name, parser, token)) != null
+                && duplicate == null) {
+            duplicate = name;
         }
         parser.skipChildren();
     }
 
-    private void add(String name, Object value) {
-        if (values.putIfAbsent(name, value) != null && duplicate == null) {
-            duplicate = name;
-        }
-    }
-
-    private static Object value(JsonParser parser, @Nullable JsonToken token) throws IOException {
-        if (token == null) {
-            throw new IOException("missing value");
-        }
+    private Object value(String name, JsonParser parser, @Nullable JsonToken token)
+            throws IOException {
         return switch (token) {
             case VALUE_STRING -> parser.getText();
-            case VALUE_NUMBER_INT -> number(parser);
+            case VALUE_NUMBER_INT ->
+                    parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                            ? Special.UNSUPPORTED
+                            : (Object) parser.getLongValue();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> Special.NULL;
-            case START_ARRAY -> list(parser);
+            case START_OBJECT ->
+                    name.equals("error")
+                            ? new Fields(ErrorReply.FIELDS, code).read(parser)
+                            : Special.UNSUPPORTED;
+            case null -> throw new IOException("missing value");
             default -> Special.UNSUPPORTED;
         };
     }
 
-    /** Reads a list; one that contains a list or an object is unsupported. */
-    private static Object list(JsonParser parser) throws IOException {
-        List<Object> items = new ArrayList<>();
-        boolean isFlat = true;
-        for (JsonToken token = parser.nextToken();
-                token != JsonToken.END_ARRAY;
-                token = parser.nextToken()) {
-            if (token == JsonToken.START_ARRAY || token == JsonToken.START_OBJECT) {
-                isFlat = false;
-                parser.skipChildren();
-            } else {
-                items.add(value(parser, token));
-            }
-        }
-        return isFlat ? items : Special.UNSUPPORTED;
-    }
-
-    private static Object number(JsonParser parser) throws IOException {
-        try {
-            return parser.getLongValue();
-        } catch (InputCoercionException e) {
-            // More than 64 bits: valid JSON, but not used in this protocol.
-            return Special.UNSUPPORTED;
+    void checkNoDuplicate() throws WireException {
+        if (duplicate != null) {
+            throw invalid("duplicate field \"" + duplicate + "\"");
         }
     }
 
-    /** Returns the first duplicate known field, or null. */
-    public @Nullable String duplicate() {
-        return duplicate;
-    }
-
-    /** Returns whether the field was present, with any type. */
+    /** Returns whether the field is present, with any type. */
     public boolean has(String name) {
         return values.containsKey(name);
     }
 
-    /** Returns whether the field was null. */
+    /** Returns whether the field is null. */
     public boolean isNull(String name) {
         return values.get(name) == Special.NULL;
     }
 
-    /** Returns a string field; null if it is missing or has another type. */
-    public @Nullable String string(String name) {
-        return values.get(name) instanceof String text ? text : null;
+    /** Returns whether the field has this value. */
+    public boolean is(String name, Object value) {
+        return value.equals(values.get(name));
     }
 
-    /** Returns a 64-bit integer field; the fallback if it is missing or has another type. */
-    public long number(String name, long fallback) {
-        return values.get(name) instanceof Long number ? number : fallback;
+    /** Returns the frame's id, or {@link WireException#NO_ID} if it has no valid one. */
+    public long id() {
+        return values.get("id") instanceof Long id && id >= 0 ? id : WireException.NO_ID;
     }
 
-    /** Returns a list of strings; null if it is missing or has another type. */
-    public @Nullable List<String> strings(String name) {
-        return list(name, String.class);
+    /** Returns the fields of a reply's error, or null if there is none. */
+    public @Nullable Fields error() {
+        return values.get("error") instanceof Fields error ? error : null;
     }
 
-    /** Returns a list of integers; null if it is missing or has another type. */
-    public @Nullable List<Long> numbers(String name) {
-        return list(name, Long.class);
+    /** Returns a string. */
+    public String string(String name) throws WireException {
+        if (values.get(name) instanceof String text) {
+            return text;
+        }
+        throw invalid(name, "must be a string");
     }
 
-    /** Returns a list of strings and integers; null if it is missing or has another type. */
-    public @Nullable List<Object> items(String name) {
-        return list(name, Object.class);
+    /** Returns the bytes of a value that {@link JsonText#value} has written. */
+    public ByteString bytes(String name, String encodingName) throws WireException {
+        return decode(name, has(encodingName) ? string(encodingName) : null);
     }
 
-    private <T> @Nullable List<T> list(String name, Class<T> type) {
-        return values.get(name) instanceof List<?> items
-                        && items.stream().allMatch(type::isInstance)
-                ? items.stream().map(type::cast).toList()
-                : null;
+    ByteString decode(String name, @Nullable String encoding) throws WireException {
+        try {
+            return Json.decode(string(name), encoding);
+        } catch (IllegalArgumentException e) {
+            throw invalid(name, String.valueOf(e.getMessage()));
+        }
     }
 
-    /** Returns a boolean field; null if it is missing or has another type. */
-    public @Nullable Boolean bool(String name) {
-        return values.get(name) instanceof Boolean truth ? truth : null;
+    /** Returns an integer that is not negative. */
+    public long number(String name) throws WireException {
+        if (values.get(name) instanceof Long number && number >= 0) {
+            return number;
+        }
+        throw invalid(name, "must be an integer from 0 to 2^63-1");
+    }
+
+    int positive(String name) throws WireException {
+        if (values.get(name) instanceof Long number && number >= 1 && number <= Integer.MAX_VALUE) {
+            return number.intValue();
+        }
+        throw invalid(name, "must be an integer from 1 to 2^31-1");
+    }
+
+    boolean bool(String name) throws WireException {
+        if (values.get(name) instanceof Boolean value) {
+            return value;
+        }
+        throw invalid(name, "must be true or false");
+    }
+
+    /** Returns the error for a field. */
+    public WireException invalid(String name, String problem) {
+        return invalid('"' + name + "\" " + problem);
+    }
+
+    /** Returns the error for this frame. */
+    public WireException invalid(String message) {
+        return WireException.rejected(code, message, id());
     }
 }

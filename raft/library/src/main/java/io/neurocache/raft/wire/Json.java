@@ -3,9 +3,9 @@ package io.neurocache.raft.wire;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -19,19 +19,31 @@ public final class Json {
     /** The maximum nesting depth, including the outermost object. */
     static final int MAX_DEPTH = 32;
 
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder()
-                    // Field names come from clients, and interned strings would fill a JVM table.
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxNestingDepth(MAX_DEPTH)
-                                    .maxStringLength(Frames.MAX_BYTES)
-                                    .maxDocumentLength(Frames.MAX_BYTES)
-                                    .build())
+    /** The limit of {@link #strictParser}: over six times what the largest request needs. */
+    static final int MAX_TOKENS = 1 << 16;
+
+    private static final StreamReadConstraints LIMITS =
+            StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxStringLength(Frames.MAX_BYTES)
+                    .maxDocumentLength(Frames.MAX_BYTES)
                     .build();
 
+    private static final JsonFactory FACTORY = factory(LIMITS);
+    private static final JsonFactory STRICT =
+            factory(LIMITS.rebuild().maxTokenCount(MAX_TOKENS).build())
+                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+
     private Json() {}
+
+    /** Creates a factory of parsers for untrusted input. */
+    public static JsonFactory factory(StreamReadConstraints limits) {
+        return JsonFactory.builder()
+                // Field names come from clients, and interned strings would fill a JVM table.
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .streamReadConstraints(limits)
+                .build();
+    }
 
     /**
      * Creates a parser for a client's frame.
@@ -60,8 +72,13 @@ public final class Json {
      * Creates a parser for a peer's frame, which the caller knows to start with an object. Its
      * content was validated when a client sent it, so that is not repeated.
      */
-    public static JsonParser peerParser(byte[] bytes, int offset, int length) throws IOException {
+    static JsonParser peerParser(byte[] bytes, int offset, int length) throws IOException {
         return FACTORY.createParser(bytes, offset, length);
+    }
+
+    /** Creates a parser that rejects duplicate fields and more than {@link #MAX_TOKENS} tokens. */
+    static JsonParser strictParser(ByteString json) throws IOException {
+        return STRICT.createParser(json.backing(), json.offset(), json.length());
     }
 
     private static boolean zeroFree(byte[] bytes, int from, int end) {
@@ -97,13 +114,22 @@ public final class Json {
         return true;
     }
 
-    /** Decodes base64; returns null if the text is invalid. */
-    public static @Nullable ByteString decodeBase64(String text) {
+    /**
+     * Decodes a value as {@link JsonText#value} writes it.
+     *
+     * @param encoding "base64", or null for UTF-8
+     * @throws IllegalArgumentException if the text is not valid in this encoding
+     */
+    public static ByteString decode(String text, @Nullable String encoding) {
+        if (encoding == null) {
+            Check.argument(isUnicode(text), "has an unpaired surrogate");
+            return ByteString.utf8(text);
+        }
+        Check.argument(encoding.equals("base64"), "has an encoding other than base64");
         try {
-            return ByteString.wrap(
-                    Base64.getDecoder().decode(text.getBytes(StandardCharsets.UTF_8)));
+            return ByteString.wrap(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            return null;
+            throw new IllegalArgumentException("must be base64", e);
         }
     }
 }

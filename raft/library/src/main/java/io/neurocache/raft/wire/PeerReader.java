@@ -60,7 +60,7 @@ public final class PeerReader {
                     "nextOffset",
                     "done");
 
-    private final Fields fields = new Fields();
+    private final Fields fields = new Fields(KNOWN, ErrorCode.INVALID_REQUEST);
     private Configuration configuration = Configuration.EMPTY;
     private @Nullable EntryScanner entries;
     private @Nullable ByteString data;
@@ -114,7 +114,8 @@ public final class PeerReader {
                     return;
                 }
                 if (name.equals("configuration") && token == JsonToken.START_OBJECT) {
-                    configuration = ConfigurationReader.read(parser);
+                    configuration =
+                            JsonRecords.read(object(parser, bytes, offset), Configuration.class);
                 } else if (name.equals("request") && token == JsonToken.START_OBJECT) {
                     request = object(parser, bytes, offset);
                 } else if (name.equals("reply") && token == JsonToken.START_OBJECT) {
@@ -124,7 +125,7 @@ public final class PeerReader {
                 } else if (name.equals("data") && token == JsonToken.VALUE_STRING) {
                     data = ByteString.wrap(parser.getBinaryValue());
                 } else {
-                    fields.addIfKnown(KNOWN, name, parser, token);
+                    fields.add(name, parser, token);
                 }
             }
             if (!parser.hasToken(JsonToken.END_OBJECT) || parser.nextToken() != null) {
@@ -143,10 +144,8 @@ public final class PeerReader {
     }
 
     private PeerFrame frame() throws WireException {
-        if (fields.duplicate() != null) {
-            throw invalid("duplicate field \"" + fields.duplicate() + "\"");
-        }
-        String kind = string("rpc");
+        fields.checkNoDuplicate();
+        String kind = fields.string("rpc");
         if (entries != null && !kind.equals("AppendEntries")) {
             throw invalid("\"entries\" is valid only in AppendEntries");
         }
@@ -155,22 +154,22 @@ public final class PeerReader {
             case "Ask" -> forwardedRequest();
             case "Answer" -> forwardedReply();
             case "Aside" -> sideChannel();
-            case "Refused" -> new PeerFrame.Refused(code(), string("message"));
+            case "Refused" -> new PeerFrame.Refused(code(), fields.string("message"));
             case String rpc -> new PeerFrame.Rpc(message(rpc));
         };
     }
 
     private PeerFrame hello() throws WireException {
-        String cluster = string("cluster");
+        String cluster = fields.string("cluster");
         if (!Json.isUnicode(cluster) || !Utf8.isName(cluster, PeerFrame.MAX_CLUSTER_BYTES)) {
             throw invalid("\"cluster\" is not a valid name");
         }
         return new PeerFrame.Hello(
-                positive("protocol"),
+                fields.positive("protocol"),
                 cluster,
-                positive("from"),
-                positive("to"),
-                number("directory"),
+                fields.positive("from"),
+                fields.positive("to"),
+                fields.number("directory"),
                 optional("clusterId"),
                 optional("configurationTerm"),
                 optional("configurationIndex"),
@@ -184,7 +183,7 @@ public final class PeerReader {
     }
 
     private long optional(String name) throws WireException {
-        return fields.has(name) ? number(name) : 0;
+        return fields.has(name) ? fields.number(name) : 0;
     }
 
     private PeerFrame forwardedRequest() throws WireException {
@@ -212,46 +211,48 @@ public final class PeerReader {
     }
 
     private ErrorCode code() throws WireException {
-        ErrorCode code = ErrorCode.of(string("code"));
+        ErrorCode code = ErrorCode.of(fields.string("code"));
         // A later version may send others. What matters is that the connection was rejected.
         return code == null ? ErrorCode.INTERNAL : code;
     }
 
     private Message message(String rpc) throws WireException {
-        int to = positive("to");
-        long term = number("term");
+        int to = fields.positive("to");
+        long term = fields.number("term");
         return switch (rpc) {
             case "PreVote" ->
                     new Message.PreVote(
-                            positive("candidateId"),
+                            fields.positive("candidateId"),
                             to,
                             term,
-                            number("lastLogIndex"),
-                            number("lastLogTerm"));
+                            fields.number("lastLogIndex"),
+                            fields.number("lastLogTerm"));
             case "PreVoteReply" ->
-                    new Message.PreVoteReply(positive("from"), to, term, bool("voteGranted"));
+                    new Message.PreVoteReply(
+                            fields.positive("from"), to, term, fields.bool("voteGranted"));
             case "RequestVote" ->
                     new Message.RequestVote(
-                            positive("candidateId"),
+                            fields.positive("candidateId"),
                             to,
                             term,
-                            number("lastLogIndex"),
-                            number("lastLogTerm"),
-                            bool("transfer"));
+                            fields.number("lastLogIndex"),
+                            fields.number("lastLogTerm"),
+                            fields.bool("transfer"));
             case "RequestVoteReply" ->
-                    new Message.RequestVoteReply(positive("from"), to, term, bool("voteGranted"));
+                    new Message.RequestVoteReply(
+                            fields.positive("from"), to, term, fields.bool("voteGranted"));
             case "AppendEntries" -> appendEntries(to, term);
             case "AppendEntriesReply" -> appendEntriesReply(to, term);
             case "InstallSnapshot" -> installSnapshot(to, term);
             case "InstallSnapshotReply" ->
                     new Message.InstallSnapshotReply(
-                            positive("from"),
+                            fields.positive("from"),
                             to,
                             term,
-                            number("lastIncludedIndex"),
-                            number("nextOffset"),
-                            number("round"));
-            case "TimeoutNow" -> new Message.TimeoutNow(positive("leaderId"), to, term);
+                            fields.number("lastIncludedIndex"),
+                            fields.number("nextOffset"),
+                            fields.number("round"));
+            case "TimeoutNow" -> new Message.TimeoutNow(fields.positive("leaderId"), to, term);
             default -> throw invalid("unknown \"rpc\"");
         };
     }
@@ -260,32 +261,33 @@ public final class PeerReader {
         if (entries == null) {
             throw invalid("\"entries\" must be an array");
         }
-        long prevLogIndex = number("prevLogIndex");
+        long prevLogIndex = fields.number("prevLogIndex");
         List<Entry> read = entries.read(prevLogIndex);
         return new Message.AppendEntries(
-                positive("leaderId"),
+                fields.positive("leaderId"),
                 to,
                 term,
                 prevLogIndex,
-                number("prevLogTerm"),
+                fields.number("prevLogTerm"),
                 read,
-                number("leaderCommit"),
-                number("round"));
+                fields.number("leaderCommit"),
+                fields.number("round"));
     }
 
     private Message appendEntriesReply(int to, long term) throws WireException {
-        int from = positive("from");
-        long round = number("round");
-        if (bool("success")) {
-            return new Message.AppendEntriesReply(from, to, term, number("matchIndex"), round);
+        int from = fields.positive("from");
+        long round = fields.number("round");
+        if (fields.bool("success")) {
+            return new Message.AppendEntriesReply(
+                    from, to, term, fields.number("matchIndex"), round);
         }
         return new Message.AppendEntriesRejected(
                 from,
                 to,
                 term,
-                number("prevLogIndex"),
-                number("conflictTerm"),
-                number("conflictIndex"),
+                fields.number("prevLogIndex"),
+                fields.number("conflictTerm"),
+                fields.number("conflictIndex"),
                 round);
     }
 
@@ -295,49 +297,18 @@ public final class PeerReader {
         }
         SnapshotMeta snapshot =
                 new SnapshotMeta(
-                        number("lastIncludedIndex"), number("lastIncludedTerm"), configuration);
+                        fields.number("lastIncludedIndex"),
+                        fields.number("lastIncludedTerm"),
+                        configuration);
         return new Message.InstallSnapshot(
-                positive("leaderId"),
+                fields.positive("leaderId"),
                 to,
                 term,
                 snapshot,
-                number("offset"),
+                fields.number("offset"),
                 data,
-                bool("done"),
-                number("round"));
-    }
-
-    private String string(String name) throws WireException {
-        String text = fields.string(name);
-        if (text == null) {
-            throw invalid("\"" + name + "\" must be a string");
-        }
-        return text;
-    }
-
-    private int positive(String name) throws WireException {
-        long number = number(name);
-        if (number < 1 || number > Integer.MAX_VALUE) {
-            throw invalid("\"" + name + "\" must be an integer from 1 to 2^31-1");
-        }
-        return (int) number;
-    }
-
-    /** Returns a term, index, offset or round, which must not be negative. */
-    private long number(String name) throws WireException {
-        long number = fields.number(name, -1);
-        if (number < 0) {
-            throw invalid("\"" + name + "\" must be an integer from 0 to 2^63-1");
-        }
-        return number;
-    }
-
-    private boolean bool(String name) throws WireException {
-        Boolean truth = fields.bool(name);
-        if (truth == null) {
-            throw invalid("\"" + name + "\" must be true or false");
-        }
-        return truth;
+                fields.bool("done"),
+                fields.number("round"));
     }
 
     static WireException invalid(String message) {

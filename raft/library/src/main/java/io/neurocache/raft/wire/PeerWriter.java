@@ -2,16 +2,11 @@ package io.neurocache.raft.wire;
 
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.LogReport;
-import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
 
 /**
  * Writes frames between servers, with the names of the Raft paper.
@@ -124,7 +119,7 @@ public final class PeerWriter {
         begin(sink, "InstallSnapshot", install, "leaderId");
         number(sink, "lastIncludedIndex", install.snapshot().lastIncludedIndex());
         number(sink, "lastIncludedTerm", install.snapshot().lastIncludedTerm());
-        configuration(sink.ascii(",\"configuration\":"), install.snapshot().configuration());
+        JsonRecords.write(install.snapshot().configuration(), sink.ascii(",\"configuration\":"));
         number(sink, "offset", install.offset());
         bool(sink, "done", install.done());
         number(sink, "round", install.round());
@@ -177,51 +172,9 @@ public final class PeerWriter {
                 sink.write(array, from, byteString.length());
             }
             case Payload.Reconfigure(var configuration) -> {
-                configuration(sink.ascii("[\"Reconfigure\","), configuration);
+                JsonRecords.write(configuration, sink.ascii("[\"Reconfigure\","));
                 sink.write(']');
             }
-        }
-    }
-
-    /** Writes a cluster configuration as a JSON object. */
-    public static void configuration(ByteSink sink, Configuration configuration) {
-        members(sink.ascii("{\"voters\":["), configuration.voters());
-        members(sink.ascii("],\"outgoing\":["), configuration.outgoing());
-        members(sink.ascii("],\"learners\":["), configuration.learners());
-        sink.write(']');
-        if (!configuration.addresses().isEmpty()) {
-            addresses(sink.ascii(",\"addresses\":{"), configuration.addresses());
-            sink.write('}');
-        }
-        if (!configuration.directoryIds().isEmpty()) {
-            String separator = ",\"directories\":{\"";
-            for (Map.Entry<Integer, Long> entry : configuration.directoryIds().entrySet()) {
-                sink.ascii(separator).number(entry.getKey()).ascii("\":").number(entry.getValue());
-                separator = ",\"";
-            }
-            sink.write('}');
-        }
-        if (configuration.clusterId() > 0) {
-            number(sink, "clusterId", configuration.clusterId());
-        }
-        sink.write('}');
-    }
-
-    private static void addresses(ByteSink sink, SortedMap<Integer, MemberEndpoints> addresses) {
-        String separator = "\"";
-        for (Map.Entry<Integer, MemberEndpoints> entry : addresses.entrySet()) {
-            sink.ascii(separator).number(entry.getKey()).ascii("\":{\"raft\":");
-            JsonText.string(sink, entry.getValue().raft());
-            JsonText.string(sink.ascii(",\"service\":"), entry.getValue().service());
-            sink.write('}');
-            separator = ",\"";
-        }
-    }
-
-    private static void members(ByteSink sink, SortedSet<Integer> members) {
-        for (int member : members) {
-            separate(sink);
-            sink.number(member);
         }
     }
 

@@ -63,7 +63,7 @@ class PeerReaderTest {
                 "{}",
                 "0,{}",
                 "3,{\"a\":1]",
-                "3,[\"Reconfigure\",{\"voters\":[1],\"addresses\":{\"1\":{\"raft\":\"\\ud800\"}}}]",
+                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[],\"voters\":[1],\"addresses\":{\"1\":{\"raft\":\"\\ud800\",\"service\":\"\"}}}]",
                 "-1,{}",
                 "1234567890123456789,{}",
                 "3,\"a\"",
@@ -78,10 +78,11 @@ class PeerReaderTest {
                 "3,[\"Noop\",1]",
                 "3,[\"What\"]",
                 "3,[\"Reconfigure\"]",
-                "3,[\"Reconfigure\",{\"voters\":1}]",
-                "3,[\"Reconfigure\",{\"voters\":[0]}]",
-                "3,[\"Reconfigure\",{\"voters\":[1],\"learners\":[1]}]",
-                "3,[\"Reconfigure\",{\"voters\":[99999999999]}]",
+                "3,[\"Reconfigure\",{\"voters\":[1]}]",
+                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[],\"voters\":1}]",
+                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[],\"voters\":[0]}]",
+                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[1],\"voters\":[1]}]",
+                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[],\"voters\":[99999999999]}]",
             })
     void invalidEntriesAreRejected(String array) {
         assertThrows(WireException.class, () -> entries(array));
@@ -123,10 +124,20 @@ class PeerReaderTest {
         String most =
                 IntStream.rangeClosed(1, 64).mapToObj(Integer::toString).collect(joining(","));
 
-        assertEquals(1, entries("3,[\"Reconfigure\",{\"voters\":[" + most + "]}]").size());
+        assertEquals(
+                1,
+                entries(
+                                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[],\"voters\":["
+                                        + most
+                                        + "]}]")
+                        .size());
         assertThrows(
                 WireException.class,
-                () -> entries("3,[\"Reconfigure\",{\"voters\":[" + most + ",65]}]"));
+                () ->
+                        entries(
+                                "3,[\"Reconfigure\",{\"outgoing\":[],\"learners\":[],\"voters\":["
+                                        + most
+                                        + ",65]}]"));
     }
 
     @Test

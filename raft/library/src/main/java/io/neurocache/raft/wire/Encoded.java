@@ -1,0 +1,20 @@
+package io.neurocache.raft.wire;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+
+/** Selects the text form of a byte string in {@link JsonRecords}. Without it, that is UTF-8. */
+@Retention(RetentionPolicy.RUNTIME)
+@JacksonAnnotation
+public @interface Encoded {
+    /** Returns the encoding. */
+    As value();
+
+    /** An encoding of bytes as a JSON string. */
+    enum As {
+        UTF8,
+        HEX,
+        BASE64
+    }
+}

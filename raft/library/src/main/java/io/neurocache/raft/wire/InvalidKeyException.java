@@ -1,0 +1,11 @@
+package io.neurocache.raft.wire;
+
+/** An argument that is reported as {@link ErrorCode#INVALID_KEY} if it came from a client. */
+public final class InvalidKeyException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    /** Creates an exception with a message for the client. */
+    public InvalidKeyException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,381 @@
+package io.neurocache.raft.wire;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.cfg.MutableCoercionConfig;
+import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
+import com.fasterxml.jackson.databind.exc.InvalidNullException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.ContextualSerializer;
+import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.wire.Encoded.As;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps records to and from JSON with Jackson. The record is the format, and its constructor is the
+ * validation. All rare frames, commands and snapshot lines use this; frequent ones are written to a
+ * {@link ByteSink} and read as {@link Fields}.
+ *
+ * <p>Reading is strict, because what it accepts may enter the log: every component is required
+ * unless it has a {@link Default}, nothing is null, and no value is converted to another type.
+ * Unknown fields are ignored. Safe from any thread.
+ */
+public final class JsonRecords {
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder()
+                    .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+                    .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                    // Also fails for missing fields, which would otherwise become null or 0.
+                    .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+                    .withCoercionConfigDefaults(JsonRecords::forbidCoercion)
+                    .addMixIn(Configuration.class, ConfigurationFormat.class)
+                    .addModule(
+                            new SimpleModule()
+                                    .addSerializer(ByteString.class, new BytesWriter(As.UTF8))
+                                    .addDeserializer(ByteString.class, new BytesReader(As.UTF8))
+                                    .addDeserializer(String.class, new TextReader())
+                                    .setSerializerModifier(new OmitDefaults()))
+                    .build();
+
+    /** The annotations of {@link Configuration}, whose package uses only the JDK. */
+    interface ConfigurationFormat {
+        @Default
+        SortedMap<Integer, MemberEndpoints> addresses();
+
+        @Default
+        @JsonProperty("directories")
+        SortedMap<Integer, Long> directoryIds();
+
+        @Default
+        long clusterId();
+    }
+
+    private JsonRecords() {}
+
+    private static void forbidCoercion(MutableCoercionConfig config) {
+        for (CoercionInputShape shape : CoercionInputShape.values()) {
+            config.setCoercion(shape, CoercionAction.Fail);
+        }
+    }
+
+    /**
+     * Loads Jackson's classes. That can take longer than an election timeout, so a server does it
+     * before its event loop needs them.
+     */
+    public static void load() {
+        var _ = MAPPER.convertValue(Configuration.EMPTY, Configuration.class);
+    }
+
+    /** Writes a value. */
+    public static void write(Object value, ByteSink sink) {
+        byte[] json = bytes(value);
+        sink.write(json, 0, json.length);
+    }
+
+    /** Ends an object that has other fields already with the fields of a record. */
+    public static void endWith(Object record, ByteSink sink) {
+        byte[] json = bytes(record);
+        if (json[1] != '}') {
+            sink.write(',');
+        }
+        sink.write(json, 1, json.length - 1);
+    }
+
+    private static byte[] bytes(Object value) {
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a record has no JSON form", e);
+        }
+    }
+
+    /**
+     * Reads an object whose syntax has been checked. Memory is bounded by {@link Json#MAX_TOKENS}.
+     *
+     * @throws IllegalArgumentException if it is no valid record; the message is meant for the
+     *     sender
+     */
+    public static <T> T read(ByteString object, Class<T> type) {
+        try (JsonParser parser = Json.strictParser(object)) {
+            return read(parser, type);
+        } catch (StreamConstraintsException e) {
+            throw new IllegalArgumentException(
+                    "an object may have at most " + Json.MAX_TOKENS + " names and values", e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("duplicate field, or invalid JSON", e);
+        }
+    }
+
+    /**
+     * Reads the value at the parser's position.
+     *
+     * @throws IllegalArgumentException if it is no valid record; the message names no Java class
+     * @throws IOException if it is not JSON, or cannot be read
+     */
+    public static <T> T read(JsonParser parser, Class<T> type) throws IOException {
+        return read(parser, MAPPER.readerFor(type));
+    }
+
+    /** Returns a reader for many values of a type, which also rejects unknown fields. */
+    public static <T> Reader<T> exactReader(Class<T> type) {
+        ObjectReader reader =
+                MAPPER.readerFor(type).with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        return parser -> read(parser, reader);
+    }
+
+    /** Reads values of one type. */
+    @FunctionalInterface
+    public interface Reader<T> {
+        /** See {@link JsonRecords#read(JsonParser, Class)}. */
+        T read(JsonParser parser) throws IOException;
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // The reader has the type.
+    private static <T> T read(JsonParser parser, ObjectReader reader) throws IOException {
+        try {
+            T value = reader.readValue(parser);
+            Check.argument(value != null, "a value must not be null");
+            return value;
+        } catch (JsonMappingException e) {
+            switch (e.getCause()) {
+                // Such as a lack of memory. Other servers accept the same command.
+                case Error error -> throw error;
+                case IllegalArgumentException invalid -> throw invalid;
+                case InputCoercionException _ ->
+                        throw new IllegalArgumentException(place(e) + " is out of range", e);
+                case IOException failure -> throw failure;
+                case null, default -> throw new IllegalArgumentException(place(e) + problem(e), e);
+            }
+        }
+    }
+
+    private static String place(JsonMappingException e) {
+        String place = "the value";
+        for (JsonMappingException.Reference step : e.getPath()) {
+            String name = step.getFieldName();
+            place = name == null ? "an item of " + place : '"' + name + '"';
+        }
+        return place;
+    }
+
+    private static String problem(JsonMappingException e) {
+        if (e instanceof InvalidNullException) {
+            return " is missing or null";
+        } else if (e instanceof UnrecognizedPropertyException) {
+            return " is unknown";
+        }
+        Class<?> type = e instanceof MismatchedInputException wrong ? wrong.getTargetType() : null;
+        if (type == null) {
+            return " is invalid";
+        } else if (type.isEnum()) {
+            return " must be one of " + MAPPER.valueToTree(type.getEnumConstants());
+        } else if (type == boolean.class || type == Boolean.class) {
+            return " must be true or false";
+        } else if (type.isPrimitive() || Number.class.isAssignableFrom(type)) {
+            return " must be an integer";
+        } else if (type.isArray() || Collection.class.isAssignableFrom(type)) {
+            return " must be a list";
+        }
+        return type == String.class || type == ByteString.class
+                ? " must be a string"
+                : " is invalid";
+    }
+
+    private static @Nullable Object defaultOf(BeanProperty property) {
+        JavaType type = property.getType();
+        String json = property.getAnnotation(Default.class).value();
+        if (json.isEmpty() && type.isPrimitive()) {
+            json = type.hasRawClass(boolean.class) ? "false" : "0";
+        } else if (json.isEmpty()) {
+            json = type.isMapLikeType() ? "{}" : type.isContainerType() ? "[]" : "\"\"";
+        }
+        try {
+            return MAPPER.readValue(json, type);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("invalid default of " + property.getName(), e);
+        }
+    }
+
+    /** Reads a component that has a {@link Default}. Jackson creates one for each. */
+    static final class DefaultReader extends JsonDeserializer<Object>
+            implements ContextualDeserializer {
+        @SuppressWarnings("NullAway.Init") // Set by createContextual, before any other call.
+        private JsonDeserializer<Object> present;
+
+        private @Nullable Object absent;
+
+        @Override
+        public DefaultReader createContextual(DeserializationContext context, BeanProperty property)
+                throws JsonMappingException {
+            present = context.findContextualValueDeserializer(property.getType(), property);
+            absent = defaultOf(property);
+            return this;
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context)
+                throws IOException {
+            return present.deserialize(parser, context);
+        }
+
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) {
+            return absent;
+        }
+
+        @Override
+        public Object getNullValue(DeserializationContext context) throws JsonMappingException {
+            return context.reportInputMismatch(present.handledType(), "null");
+        }
+    }
+
+    @SuppressWarnings("serial") // Jackson's classes are serializable, but never serialized here.
+    private static final class OmitDefaults extends BeanSerializerModifier {
+        @Override
+        public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> all) {
+            all.replaceAll(each -> each.getAnnotation(Default.class) == null ? each : omit(each));
+            return all;
+        }
+
+        private static BeanPropertyWriter omit(BeanPropertyWriter property) {
+            Object absent = defaultOf(property);
+            return new BeanPropertyWriter(property) {
+                @Override
+                public void serializeAsField(
+                        Object record, JsonGenerator out, SerializerProvider provider)
+                        throws Exception {
+                    if (!Objects.equals(absent, get(record))) {
+                        super.serializeAsField(record, out, provider);
+                    }
+                }
+            };
+        }
+    }
+
+    /** Rejects strings that have no encoding in UTF-8. */
+    private static final class TextReader extends JsonDeserializer<String> {
+        @Override
+        public String deserialize(JsonParser parser, DeserializationContext context)
+                throws IOException {
+            String text = text(parser, context);
+            Check.argument(Json.isUnicode(text), "a string has an unpaired surrogate");
+            return text;
+        }
+
+        @Override
+        public Class<?> handledType() {
+            return String.class;
+        }
+    }
+
+    private static String text(JsonParser parser, DeserializationContext context)
+            throws IOException {
+        return parser.hasToken(JsonToken.VALUE_STRING)
+                ? parser.getText()
+                : context.reportInputMismatch(String.class, "not a string");
+    }
+
+    private static As encoding(@Nullable BeanProperty property) {
+        Encoded encoded = property == null ? null : property.getAnnotation(Encoded.class);
+        return encoded == null ? As.UTF8 : encoded.value();
+    }
+
+    private static final class BytesReader extends JsonDeserializer<ByteString>
+            implements ContextualDeserializer {
+        private final As encoding;
+
+        BytesReader(As encoding) {
+            this.encoding = encoding;
+        }
+
+        @Override
+        public BytesReader createContextual(DeserializationContext context, BeanProperty property) {
+            return new BytesReader(encoding(property));
+        }
+
+        @Override
+        public ByteString deserialize(JsonParser parser, DeserializationContext context)
+                throws IOException {
+            String text = text(parser, context);
+            if (encoding == As.UTF8 && !Json.isUnicode(text)) {
+                throw new InvalidKeyException("a key has an unpaired surrogate");
+            }
+            return switch (encoding) {
+                case UTF8 -> ByteString.utf8(text);
+                case HEX -> ByteString.wrap(HexFormat.of().parseHex(text));
+                case BASE64 -> ByteString.wrap(Base64.getDecoder().decode(text));
+            };
+        }
+
+        @Override
+        public Class<?> handledType() {
+            return ByteString.class;
+        }
+    }
+
+    private static final class BytesWriter extends JsonSerializer<ByteString>
+            implements ContextualSerializer {
+        private final As encoding;
+
+        BytesWriter(As encoding) {
+            this.encoding = encoding;
+        }
+
+        @Override
+        public BytesWriter createContextual(SerializerProvider provider, BeanProperty property) {
+            return new BytesWriter(encoding(property));
+        }
+
+        @Override
+        public void serialize(ByteString bytes, JsonGenerator out, SerializerProvider provider)
+                throws IOException {
+            switch (encoding) {
+                case UTF8 -> out.writeString(new String(bytes.array(), StandardCharsets.UTF_8));
+                case HEX -> out.writeString(HexFormat.of().formatHex(bytes.array()));
+                case BASE64 -> out.writeBinary(bytes.backing(), bytes.offset(), bytes.length());
+            }
+        }
+    }
+}
