@@ -1,6 +1,8 @@
-# The nodes of a cluster. `bin/neurod --id 1 --config nodes.yaml` starts the first one. A single node does not
-# need this file. "role: learner" is an edge without a vote, "role: joins" a node that is added later.
+# A cluster on this machine. `bin/neurod --id 1 --config nodes.yaml` founds it, and works alone. To add the second node:
+#   bin/neurod --id 2 --config nodes.yaml
+#   bin/neuroctl cluster add 2 127.0.0.1:7001 --edge 127.0.0.1:8081
+# Without "role: joins" the nodes found the cluster together, and all of them must run for its first election.
 nodes:
   - { id: 1, raft: "127.0.0.1:7000", edge: "127.0.0.1:8080" }
-  - { id: 2, raft: "127.0.0.1:7001", edge: "127.0.0.1:8081" }
-  - { id: 3, raft: "127.0.0.1:7002", edge: "127.0.0.1:8082" }
+  - { id: 2, raft: "127.0.0.1:7001", edge: "127.0.0.1:8081", role: joins }
+  - { id: 3, raft: "127.0.0.1:7002", edge: "127.0.0.1:8082", role: joins }

@@ -210,6 +210,12 @@ final class Peers {
         return link == null ? "" : link.rejection();
     }
 
+    /** Returns whether the connection to a member is open. */
+    boolean isConnected(int member) {
+        PeerLink link = links.get(member);
+        return link != null && link.isOpen();
+    }
+
     /** See {@link PeerLink#roundTripNanos}. */
     long roundTripNanos(int member) {
         PeerLink link = links.get(member);

@@ -54,6 +54,7 @@ final class Replica {
     private final RoundTrips roundTrips;
     private final RejectionReplies rejectionReplies;
     private final LeadershipNotifier leadershipNotifier;
+    private final ElectionLog electionLog;
     private long checkpointNanos;
     private boolean wasRolledBack;
     private boolean isApplyingStalled;
@@ -94,6 +95,7 @@ final class Replica {
         this.roundTrips = new RoundTrips(nanoClock);
         this.rejectionReplies = new RejectionReplies(node, peers);
         this.leadershipNotifier = new LeadershipNotifier(node.id(), driver::listener);
+        this.electionLog = new ElectionLog(node, peers, nanoClock.getAsLong());
     }
 
     // ---- Requests.
@@ -163,6 +165,7 @@ final class Replica {
         }
         proposals.expire(now);
         changes.expire(now);
+        electionLog.tick(now);
         if (storageHealth.hasJustStalled()) {
             log.warn("n{} t{} log writes are stalled", node.id(), node.currentTerm());
             step(new Event.StorageStalled());
@@ -222,6 +225,7 @@ final class Replica {
             log.trace("n{} t{} received {}", node.id(), node.currentTerm(), message);
         }
         roundTrips.received(message);
+        electionLog.passed(message);
         if (storageHealth.accepts(message)) {
             step(new Event.Received(message));
             driver.scheduleFlush();
@@ -294,6 +298,7 @@ final class Replica {
         switch (effect) {
             case Effect.Send(Message message) -> {
                 roundTrips.sent(message);
+                electionLog.passed(message);
                 driver.listener().sent(message);
                 driver.send(message.to(), new PeerFrame.Rpc(message));
             }

@@ -1,0 +1,92 @@
+package io.neurocache.raft.server;
+
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.RaftNode;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs elections and votes at DEBUG, and for whom a server without a leader waits at INFO. The core
+ * does not log, so elections are described by their messages. Event loop only.
+ */
+final class ElectionLog {
+    private static final Logger log = LoggerFactory.getLogger(ElectionLog.class);
+
+    /** Longer than an ordinary election, so that only a wait that needs a person is logged. */
+    private static final long QUIET_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final RaftNode node;
+    private final Peers peers;
+    private long quietSinceNanos;
+    private String loggedWait = "";
+
+    ElectionLog(RaftNode node, Peers peers, long nowNanos) {
+        this.node = node;
+        this.peers = peers;
+        this.quietSinceNanos = nowNanos;
+    }
+
+    /** Logs a message that this server sends or receives, if it is part of an election. */
+    void passed(Message message) {
+        if (!log.isDebugEnabled()) {
+            return;
+        }
+        String action =
+                switch (message) {
+                    case Message.PreVote _ -> "requests a pre-vote from";
+                    case Message.RequestVote _ -> "requests a vote from";
+                    case Message.PreVoteReply reply ->
+                            reply.voteGranted() ? "grants a pre-vote to" : "denies a pre-vote to";
+                    case Message.RequestVoteReply reply ->
+                            reply.voteGranted() ? "grants its vote to" : "denies its vote to";
+                    case Message.TimeoutNow _ -> "transfers leadership to";
+                    case Message.AppendEntries _,
+                            Message.AppendEntriesReply _,
+                            Message.AppendEntriesRejected _,
+                            Message.InstallSnapshot _,
+                            Message.InstallSnapshotReply _ ->
+                            "";
+                };
+        if (!action.isEmpty()) {
+            log.debug("n{} t{} {} n{}", message.from(), message.term(), action, message.to());
+        }
+    }
+
+    /** Logs for whom this server waits: when the wait has lasted, and again if it changes. */
+    void tick(long nowNanos) {
+        if (node.leader() != HardState.NONE) {
+            quietSinceNanos = nowNanos;
+            loggedWait = "";
+        } else if (nowNanos - quietSinceNanos >= QUIET_NANOS) {
+            quietSinceNanos = nowNanos;
+            String wait = describeWait();
+            if (!wait.isEmpty() && !wait.equals(loggedWait)) {
+                log.info("n{} t{} waits {}", node.id(), node.currentTerm(), wait);
+            }
+            loggedWait = wait;
+        }
+    }
+
+    /** Returns what this server waits for; empty if it is connected to all voters. */
+    private String describeWait() {
+        Configuration members = node.configuration();
+        if (!members.contains(node.id())) {
+            return "to be added to the cluster";
+        }
+        String absent =
+                members.all().stream()
+                        .filter(id -> id != node.id() && members.isVoter(id))
+                        .filter(id -> !peers.isConnected(id))
+                        .map(id -> "n" + id + " at " + peers.raftAddress(id))
+                        .collect(Collectors.joining(", "));
+        String rule =
+                node.lastIndex() == 0
+                        ? "the first election needs all voters"
+                        : "an election needs a majority of the voters";
+        return absent.isEmpty() ? "" : "for " + absent + ": " + rule;
+    }
+}
