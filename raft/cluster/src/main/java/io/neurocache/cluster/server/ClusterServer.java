@@ -17,6 +17,7 @@ import io.neurocache.raft.server.RaftServer;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -222,6 +223,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     /** Returns statistics of client requests. */
     public KvStatistics statistics() {
         return handler().metrics().statistics(raft.internalErrors(), raft.ignoredMessages());
+    }
+
+    /** Returns the address that the server listens on. */
+    public InetSocketAddress address() {
+        return raft.address();
     }
 
     /** Replaces the secret and certificates for new connections, in both directions. */

@@ -83,7 +83,7 @@ class FoundingIT {
             configure(servers, "test", 1);
             servers.start(1);
             servers.leader();
-            try (Client client = new Client(servers.port(1))) {
+            try (Client client = new Client(servers.running(1).address().getPort())) {
                 // A change must wait for the entry that contains the initial configuration.
                 Request add = new MemberRequest.AddMember(1, 2, "127.0.0.1:1", "", true);
                 Servers.await(() -> ask(client, add) instanceof Reply.Done, servers::states);
@@ -113,7 +113,7 @@ class FoundingIT {
             servers.start(1);
             // It is the only voter, so it is the leader.
             servers.leader();
-            try (Client client = new Client(servers.port(1))) {
+            try (Client client = new Client(servers.running(1).address().getPort())) {
                 assertEquals(
                         List.of(Reply.MemberKind.VOTER, Reply.MemberKind.LEARNER),
                         assertInstanceOf(
@@ -152,8 +152,8 @@ class FoundingIT {
                 configure(servers, "test", id);
                 servers.start(id);
             }
-            int port = servers.port(2);
-            try (Client first = new Client(servers.port(1));
+            int port = servers.running(2).address().getPort();
+            try (Client first = new Client(servers.running(1).address().getPort());
                     Client second = new Client(port)) {
                 put(first, "1");
                 put(second, "2");
@@ -205,7 +205,7 @@ class FoundingIT {
             configure(servers, "test", 1);
             servers.start(1);
             servers.leader();
-            int port = servers.port(1);
+            int port = servers.running(1).address().getPort();
             try (Client client = new Client(port)) {
                 Reply.Members members =
                         assertInstanceOf(
