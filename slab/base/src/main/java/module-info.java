@@ -1,9 +1,10 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Assertions, budgets, hashing and files, for all modules. Uses only the JDK. */
+/** Assertions, budgets, hashing, files and certificates, for all modules. Uses only the JDK. */
 @NullMarked
 module io.neurocache.base {
     requires static transitive org.jspecify;
 
     exports io.neurocache.base;
+    exports io.neurocache.base.x509;
 }

@@ -1,10 +1,10 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.Suggestion;
 import io.neurocache.neurod.config.Arguments;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
-import io.neurocache.neurod.config.Suggestion;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.SecureRandom;

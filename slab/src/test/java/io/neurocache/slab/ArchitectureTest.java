@@ -25,7 +25,11 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.neurocache.base", "io.neurocache.slab..", "java..", "org.jspecify..")
+                        "io.neurocache.base..",
+                        "io.neurocache.slab..",
+                        "java..",
+                        "javax.security.auth.x500",
+                        "org.jspecify..")
                 .check(MAIN);
     }
 

@@ -3,6 +3,9 @@ package io.neurocache.edge.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.Der;
+import io.neurocache.base.x509.SubjectNames;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;

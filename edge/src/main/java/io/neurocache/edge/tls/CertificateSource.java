@@ -1,5 +1,6 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.x509.InvalidCertificateException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

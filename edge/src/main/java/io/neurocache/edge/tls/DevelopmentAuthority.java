@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Sha256;
+import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.InvalidCertificateException;
+import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.SubjectNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.x509.InvalidCertificateException;
+import io.neurocache.base.x509.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.x509.Der;
+import io.neurocache.base.x509.InvalidCertificateException;
+import io.neurocache.base.x509.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -2,6 +2,9 @@ package io.neurocache.edge.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.SubjectNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

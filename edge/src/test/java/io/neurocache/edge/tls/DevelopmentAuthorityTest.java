@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.SubjectNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

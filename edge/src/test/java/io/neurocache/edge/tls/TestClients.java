@@ -1,5 +1,8 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.Der;
+import io.neurocache.base.x509.SubjectNames;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;

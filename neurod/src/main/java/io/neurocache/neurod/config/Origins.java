@@ -1,11 +1,11 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.DevelopmentAuthority;
-import io.neurocache.edge.tls.InvalidCertificateException;
 import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Suggestion;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Suggestion;
 import io.neurocache.edge.config.Mapping;
 import java.nio.file.Path;
 import java.util.ArrayList;

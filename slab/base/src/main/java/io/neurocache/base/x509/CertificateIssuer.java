@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -26,7 +26,7 @@ import java.util.List;
  *
  * <p>Safe from any thread.
  */
-final class CertificateIssuer {
+public final class CertificateIssuer {
     private static final int SERIAL_BITS = 127;
 
     /** The leftmost 160 bits of SHA-256 (RFC 7093 §2, method 1). */
@@ -42,29 +42,33 @@ final class CertificateIssuer {
     private static final String BASIC_CONSTRAINTS = "2.5.29.19";
     private static final String AUTHORITY_KEY_IDENTIFIER = "2.5.29.35";
     private static final String EXTENDED_KEY_USAGE = "2.5.29.37";
-    private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
+    private static final byte[] SERVER_AUTHENTICATION = Der.oid("1.3.6.1.5.5.7.3.1");
+    private static final byte[] CLIENT_AUTHENTICATION = Der.oid("1.3.6.1.5.5.7.3.2");
 
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
     private final SecureRandom random;
 
-    CertificateIssuer(SecureRandom random) {
+    public CertificateIssuer(SecureRandom random) {
         this.random = random;
     }
 
     /** The validity period of a certificate, both ends inclusive. */
-    record Validity(Instant from, Instant to) {}
+    public record Validity(Instant from, Instant to) {}
+
+    /** A certificate authority, and the key that it signs with. */
+    public record Authority(X509Certificate certificate, PrivateKey key) {}
 
     /** Creates a P-256 key pair. */
-    KeyPair newKeys() throws GeneralSecurityException {
+    public KeyPair newKeys() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
         return generator.generateKeyPair();
     }
 
     /** Creates a self-signed certificate authority that may only sign end-entity certificates. */
-    X509Certificate authority(String name, KeyPair keys, Validity validity)
+    public X509Certificate authority(String name, KeyPair keys, Validity validity)
             throws GeneralSecurityException {
         byte keyCertSignAndCrlSign = 0x06;
         byte[] extensions =
@@ -78,36 +82,74 @@ final class CertificateIssuer {
     }
 
     /** Creates a server certificate signed by the authority. */
-    X509Certificate server(
+    public X509Certificate server(
             PublicKey key,
             SubjectNames names,
             Validity validity,
             X509Certificate authority,
             PrivateKey authorityKey)
             throws GeneralSecurityException {
+        return leaf(
+                key,
+                names.commonName(),
+                validity,
+                new Authority(authority, authorityKey),
+                usage(SERVER_AUTHENTICATION),
+                alternativeNames(names));
+    }
+
+    /** Creates the certificate of a node, which both accepts and opens connections. */
+    public X509Certificate peer(
+            PublicKey key, SubjectNames names, Validity validity, Authority authority)
+            throws GeneralSecurityException {
+        byte[] usage = usage(SERVER_AUTHENTICATION, CLIENT_AUTHENTICATION);
+        return leaf(key, names.commonName(), validity, authority, usage, alternativeNames(names));
+    }
+
+    /** Creates a client certificate. */
+    public X509Certificate client(
+            PublicKey key, String name, Validity validity, Authority authority)
+            throws GeneralSecurityException {
+        return leaf(key, name, validity, authority, usage(CLIENT_AUTHENTICATION));
+    }
+
+    private X509Certificate leaf(
+            PublicKey key, String name, Validity validity, Authority authority, byte[]... more)
+            throws GeneralSecurityException {
         byte digitalSignature = (byte) 0x80;
-        byte[] authorityId = Der.implicit(0, keyId(authority.getPublicKey()));
-        byte[] extensions =
-                Der.sequence(
-                        critical(BASIC_CONSTRAINTS, Der.sequence()),
-                        critical(KEY_USAGE, Der.bitString(7, new byte[] {digitalSignature})),
-                        extension(EXTENDED_KEY_USAGE, Der.sequence(Der.oid(SERVER_AUTHENTICATION))),
-                        alternativeNames(names),
-                        extension(SUBJECT_KEY_IDENTIFIER, Der.octetString(keyId(key))),
-                        extension(AUTHORITY_KEY_IDENTIFIER, Der.sequence(authorityId)));
-        byte[] issuer = authority.getSubjectX500Principal().getEncoded();
-        byte[] subject = name(names.commonName());
-        return signed(issuer, subject, key, validity, extensions, authorityKey);
+        byte[] authorityId = Der.implicit(0, keyIdOf(authority.certificate()));
+        List<byte[]> extensions = new ArrayList<>();
+        extensions.add(critical(BASIC_CONSTRAINTS, Der.sequence()));
+        extensions.add(critical(KEY_USAGE, Der.bitString(7, new byte[] {digitalSignature})));
+        extensions.addAll(List.of(more));
+        extensions.add(extension(SUBJECT_KEY_IDENTIFIER, Der.octetString(keyId(key))));
+        extensions.add(extension(AUTHORITY_KEY_IDENTIFIER, Der.sequence(authorityId)));
+        byte[] issuer = authority.certificate().getSubjectX500Principal().getEncoded();
+        byte[] encoded = Der.sequence(extensions.toArray(byte[][]::new));
+        return signed(issuer, name(name), key, validity, encoded, authority.key());
+    }
+
+    /** Returns the identifier that an authority states for its key; other tools use SHA-1. */
+    private static byte[] keyIdOf(X509Certificate authority) {
+        byte[] stated = authority.getExtensionValue(SUBJECT_KEY_IDENTIFIER);
+        int headerBytes = 4; // Of two nested octet strings.
+        return stated == null
+                ? keyId(authority.getPublicKey())
+                : Arrays.copyOfRange(stated, headerBytes, stated.length);
+    }
+
+    private static byte[] usage(byte[]... purposes) {
+        return extension(EXTENDED_KEY_USAGE, Der.sequence(purposes));
     }
 
     /** Returns the identifier of a key in certificates. */
-    static byte[] keyId(PublicKey key) {
+    public static byte[] keyId(PublicKey key) {
         byte[] digest = Sha256.of(key.getEncoded());
         return Arrays.copyOf(digest, KEY_ID_BYTES);
     }
 
     /** Creates a certificate from its encoded parts. */
-    X509Certificate signed(
+    public X509Certificate signed(
             byte[] issuer,
             byte[] subject,
             PublicKey key,
@@ -133,19 +175,19 @@ final class CertificateIssuer {
     }
 
     /** Returns the content, followed by the algorithm and the signature. */
-    byte[] sign(byte[] toBeSigned, PrivateKey signer) throws GeneralSecurityException {
+    public byte[] sign(byte[] toBeSigned, PrivateKey signer) throws GeneralSecurityException {
         Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(signer, random);
         signature.update(toBeSigned);
         return Der.sequence(toBeSigned, ECDSA_WITH_SHA256, Der.bitString(0, signature.sign()));
     }
 
-    static byte[] name(String commonName) {
+    public static byte[] name(String commonName) {
         return Der.sequence(Der.set(Der.sequence(Der.oid(COMMON_NAME), Der.utf8(commonName))));
     }
 
     /** Returns the extension with the host names and addresses of a certificate. */
-    static byte[] alternativeNames(SubjectNames names) {
+    public static byte[] alternativeNames(SubjectNames names) {
         List<byte[]> encoded = new ArrayList<>();
         for (String dnsName : names.dnsNames()) {
             encoded.add(Der.implicit(DNS_NAME, dnsName.getBytes(US_ASCII)));
@@ -160,7 +202,7 @@ final class CertificateIssuer {
         return Der.sequence(Der.oid(oid), Der.octetString(value));
     }
 
-    static byte[] critical(String oid, byte[] value) {
+    public static byte[] critical(String oid, byte[] value) {
         return Der.sequence(Der.oid(oid), Der.trueValue(), Der.octetString(value));
     }
 }

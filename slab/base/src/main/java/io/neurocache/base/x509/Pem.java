@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
  *
  * <p>Safe from any thread.
  */
-final class Pem {
+public final class Pem {
     /** Far more than any chain or key needs; protects the heap if the file name is wrong. */
-    static final int MAX_FILE_BYTES = 1 << 20;
+    public static final int MAX_FILE_BYTES = 1 << 20;
 
     private static final int LINE_CHARS = 64;
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,64})-----");
@@ -29,14 +29,14 @@ final class Pem {
 
     /** One block. Its content is never modified. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared, and short-lived.
-    record Block(String label, byte[] content) {}
+    public record Block(String label, byte[] content) {}
 
     /**
      * Reads all blocks of a file, in order.
      *
      * @throws InvalidCertificateException when the file is too large or a block is malformed
      */
-    static List<Block> read(Path file) throws IOException {
+    public static List<Block> read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_FILE_BYTES + 1);
@@ -51,7 +51,7 @@ final class Pem {
     }
 
     /** Encodes one block, including the final line end. */
-    static String encode(String label, byte[] content) {
+    public static String encode(String label, byte[] content) {
         String body = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(content);
         return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
     }
@@ -90,7 +90,7 @@ final class Pem {
         }
     }
 
-    static InvalidCertificateException encrypted(Path file) {
+    public static InvalidCertificateException encrypted(Path file) {
         return new InvalidCertificateException(
                 file
                         + ": the key is encrypted; write it without a passphrase, mode 0600:"

@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,7 +17,7 @@ import java.util.Locale;
  *
  * <p>Safe from any thread.
  */
-final class Der {
+public final class Der {
     private static final int BOOLEAN = 0x01;
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
@@ -39,41 +39,41 @@ final class Der {
 
     private Der() {}
 
-    static byte[] sequence(byte[]... items) {
+    public static byte[] sequence(byte[]... items) {
         return tagged(SEQUENCE, concatenated(items));
     }
 
-    static byte[] set(byte[]... items) {
+    public static byte[] set(byte[]... items) {
         return tagged(SET, concatenated(items));
     }
 
-    static byte[] integer(BigInteger value) {
+    public static byte[] integer(BigInteger value) {
         return tagged(INTEGER, value.toByteArray());
     }
 
-    static byte[] integer(long value) {
+    public static byte[] integer(long value) {
         return integer(BigInteger.valueOf(value));
     }
 
-    static byte[] trueValue() {
+    public static byte[] trueValue() {
         return tagged(BOOLEAN, new byte[] {(byte) 0xff});
     }
 
-    static byte[] octetString(byte[] value) {
+    public static byte[] octetString(byte[] value) {
         return tagged(OCTET_STRING, value);
     }
 
     /** Encodes a bit string whose last byte has {@code unusedBits} unused bits. */
-    static byte[] bitString(int unusedBits, byte[] value) {
+    public static byte[] bitString(int unusedBits, byte[] value) {
         return tagged(BIT_STRING, concatenated(new byte[] {(byte) unusedBits}, value));
     }
 
-    static byte[] utf8(String value) {
+    public static byte[] utf8(String value) {
         return tagged(UTF8_STRING, value.getBytes(UTF_8));
     }
 
     /** Encodes an object identifier in dotted form, whose first arc is 0 to 2. */
-    static byte[] oid(String dotted) {
+    public static byte[] oid(String dotted) {
         String[] arcs = dotted.split("\\.", -1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(Integer.parseInt(arcs[0]) * 40 + Integer.parseInt(arcs[1]));
@@ -84,7 +84,7 @@ final class Der {
     }
 
     /** Encodes a time, truncated to the second. */
-    static byte[] time(Instant instant) {
+    public static byte[] time(Instant instant) {
         ZonedDateTime time = instant.atZone(ZoneOffset.UTC);
         boolean generalized = time.getYear() >= FIRST_GENERALIZED_YEAR;
         String pattern = generalized ? "yyyyMMddHHmmss'Z'" : "yyMMddHHmmss'Z'";
@@ -93,12 +93,12 @@ final class Der {
     }
 
     /** Wraps an encoding in a context-specific tag. */
-    static byte[] explicit(int number, byte[] encoding) {
+    public static byte[] explicit(int number, byte[] encoding) {
         return tagged(CONTEXT | CONSTRUCTED | number, encoding);
     }
 
     /** Encodes a primitive value with a context-specific tag in place of its own. */
-    static byte[] implicit(int number, byte[] content) {
+    public static byte[] implicit(int number, byte[] content) {
         return tagged(CONTEXT | number, content);
     }
 
@@ -108,7 +108,7 @@ final class Der {
      *
      * @throws IllegalArgumentException when the bytes are not a valid sequence
      */
-    static byte[] firstOf(byte[] sequence) {
+    public static byte[] firstOf(byte[] sequence) {
         if (sequence.length < 2 || sequence[0] != SEQUENCE) {
             throw new IllegalArgumentException("the bytes are not a DER sequence");
         }

@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
  *
  * <p>Immutable; safe from any thread.
  *
- * @param dnsNames at least one, in lower case
+ * @param dnsNames in lower case; at least one, unless there is an address
  * @param addresses literal addresses
  */
-record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
+public record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
     private static final Path KERNEL_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     /** The maximum length of a common name (RFC 5280, ub-common-name). */
@@ -33,7 +33,7 @@ record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
     private static final Pattern DNS_NAME =
             Pattern.compile("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
 
-    SubjectNames {
+    public SubjectNames {
         dnsNames = List.copyOf(dnsNames);
         addresses = List.copyOf(addresses);
     }
@@ -41,7 +41,7 @@ record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
     /**
      * Returns the local names of this machine: localhost, its host name and the loopback addresses.
      */
-    static SubjectNames ofThisMachine() {
+    public static SubjectNames ofThisMachine() {
         return ofHost(hostName());
     }
 
@@ -49,7 +49,7 @@ record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
      * Returns the same for a given host name, which is omitted if it is not allowed in a
      * certificate.
      */
-    static SubjectNames ofHost(String hostName) {
+    public static SubjectNames ofHost(String hostName) {
         List<String> dnsNames = new ArrayList<>(List.of("localhost"));
         String lower = hostName.strip().toLowerCase(Locale.ROOT);
         boolean usable = lower.length() <= MAX_NAME_CHARS && DNS_NAME.matcher(lower).matches();
@@ -62,13 +62,14 @@ record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
     }
 
     /** Returns the first name, or another one if it is too long for the subject. */
-    String commonName() {
-        String first = dnsNames.getFirst();
+    public String commonName() {
+        String first =
+                dnsNames.isEmpty() ? addresses.getFirst().getHostAddress() : dnsNames.getFirst();
         return first.length() <= MAX_NAME_CHARS ? first : "NeuroCache";
     }
 
     /** Returns whether the certificate has exactly these names. */
-    boolean areThoseOf(X509Certificate certificate) throws CertificateParsingException {
+    public boolean areThoseOf(X509Certificate certificate) throws CertificateParsingException {
         Collection<List<?>> present = certificate.getSubjectAlternativeNames();
         if (present == null) {
             return false;

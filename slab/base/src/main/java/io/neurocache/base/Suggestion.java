@@ -1,7 +1,8 @@
-package io.neurocache.neurod.config;
+package io.neurocache.base;
 
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Suggests a known word for a misspelled one.
@@ -18,6 +19,13 @@ public final class Suggestion {
      * Otherwise returns the known words: {@code ; accepted: a, b}.
      */
     public static String of(String word, Collection<String> known) {
+        return nearest(word, known)
+                .map(best -> " (did you mean \"" + best + "\"?)")
+                .orElse("; accepted: " + String.join(", ", known));
+    }
+
+    /** Returns the known word that is most similar, if one is similar enough. */
+    public static Optional<String> nearest(String word, Collection<String> known) {
         String best = "";
         int bestDistance = Integer.MAX_VALUE;
         for (String candidate : known) {
@@ -28,10 +36,9 @@ public final class Suggestion {
             }
         }
         // Up to a third may differ: "orign" suggests origin, "color" suggests nothing.
-        if (bestDistance <= Math.max(1, best.length() / 3)) {
-            return " (did you mean \"" + best + "\"?)";
-        }
-        return "; accepted: " + String.join(", ", known);
+        return bestDistance <= Math.max(1, best.length() / 3)
+                ? Optional.of(best)
+                : Optional.empty();
     }
 
     /**

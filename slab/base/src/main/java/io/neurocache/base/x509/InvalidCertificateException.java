@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 public final class InvalidCertificateException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    InvalidCertificateException(String message) {
+    public InvalidCertificateException(String message) {
         super(message);
     }
 
-    InvalidCertificateException(String message, @Nullable Throwable cause) {
+    public InvalidCertificateException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

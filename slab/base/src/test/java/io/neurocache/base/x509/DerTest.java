@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
