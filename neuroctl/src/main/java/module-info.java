@@ -1,14 +1,16 @@
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The command-line client. Each command makes one call through the cluster's client, writes data to
- * stdout, and reports errors with a hint on stderr.
+ * The command-line client. Commands write data to stdout, and errors with a hint to stderr. The
+ * module is open because picocli sets their fields, and Jackson reads their records.
  *
  * <p>It depends neither on Netty nor on the internals of the cluster, because it must start fast.
  */
 @NullMarked
-module io.neurocache.neuroctl {
-    requires com.fasterxml.jackson.core;
+open module io.neurocache.neuroctl {
+    requires com.fasterxml.jackson.databind;
+    requires info.picocli;
+    requires io.neurocache.base;
     requires io.neurocache.cluster;
     requires static transitive org.jspecify;
 }

@@ -7,15 +7,19 @@ import org.jspecify.annotations.NullMarked;
  * <p>{@link io.neurocache.cluster.protocol} defines the requests, {@link
  * io.neurocache.cluster.state} applies them, and {@link io.neurocache.cluster.server} serves them.
  *
- * <p>This module knows nothing about HTTP or cached content.
+ * <p>This module handles neither HTTP nor cached content. {@link io.neurocache.cluster.admin} only
+ * defines the JSON that nodes and neuroctl exchange over HTTP.
  */
 @NullMarked
 module io.neurocache.cluster {
+    requires transitive com.fasterxml.jackson.annotation;
+    requires com.fasterxml.jackson.databind;
     requires io.neurocache.base;
     requires transitive io.neurocache.raft;
     requires org.slf4j;
     requires static transitive org.jspecify;
 
+    exports io.neurocache.cluster.admin;
     exports io.neurocache.cluster.client;
     exports io.neurocache.cluster.protocol;
     exports io.neurocache.cluster.recovery;

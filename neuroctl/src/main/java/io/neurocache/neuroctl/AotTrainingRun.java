@@ -8,6 +8,7 @@ import io.neurocache.cluster.protocol.ReplyWriter;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.Frames;

@@ -3,7 +3,7 @@ package io.neurocache.neuroctl;
 import java.util.List;
 import java.util.Map;
 
-/** Whether messages on stderr are colored. Safe from any thread. */
+/** Whether messages on stderr are colored. */
 enum Color {
     ALWAYS,
     NEVER;

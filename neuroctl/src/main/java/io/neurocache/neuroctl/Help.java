@@ -1,32 +1,59 @@
 package io.neurocache.neuroctl;
 
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.GlobalOptions;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
-/** Help texts. Safe from any thread. */
+/** Renders help texts from the annotations of the commands. */
 final class Help {
-    /** The options that every command has. They also define how these options are parsed. */
-    static final String GLOBAL_OPTIONS =
+    private static final String INTRODUCTION =
             """
-            Global options:
-              --endpoints LIST       Raft addresses of nodes, HOST:PORT,...
-              --timeout TIME         Timeout of each call. Default: 5s.
-              -o, --output FORMAT    Output format: table, json, yaml, raw or name.
-              --json                 Same as --output json.
-              --yes                  Do not ask for confirmation.
-              -q, --quiet            Print only data and errors.
-              --color WHEN           Color messages: auto, always or never.
-              --context NAME         Use the settings of this context.
-              --secret-file FILE     File with the cluster's secret.
-              --tls-cert FILE        Client certificate, PEM.
-              --tls-key FILE         Private key of the certificate, PKCS#8 PEM.
-              --tls-ca FILE          CA certificate of the cluster, PEM.
-              --token-file FILE      File with a token, for edges that need one.
-              --debug                Print a stack trace for errors.
-              -h, --help             Show this help.
+            Command-line client for NeuroCache.
+
+            Usage: neuroctl COMMAND [ARGUMENT...] [OPTION...]
+
+            Examples:
+              neuroctl status                                Is everything well?
+              neuroctl explain http://127.0.0.1:8080/        Why is this page cached, or not?
+              neuroctl cache origins                         Which origin is slow?
+              neuroctl events --since 14:00 --until 14:10    What happened then?
+              neuroctl cache purge --tag product-7           Purge all pages of a product.
+            """;
+
+    private static final String SETTINGS =
+            """
+
+            neuroctl help COMMAND describes a command; neuroctl version prints the version.
+
+            Flags override NEURO_* environment variables, which override the current context.
+            neuroctl context view --origin shows where each setting comes from.
+
+            Exit codes:
+            """;
+
+    static final String EXIT_CODES =
+            """
+              0    success
+              1    failure
+              2    wrong usage, or not confirmed
+              3    not found
+              4    temporary failure: try again later
+              5    unauthorized
+              6    unexpected current value (cas, put --if-absent)
+              7    unhealthy (status --check, doctor)
+              8    pending: some nodes may still serve the old content
+              130  interrupted
+              141  stdout closed by its reader
             """;
 
     /** Present in the jar, which Maven builds, but not among loose class files. */
@@ -34,114 +61,101 @@ final class Help {
 
     private Help() {}
 
-    /** Returns whether a word is a global option whose value is the next word. */
-    static boolean takesValue(String word) {
-        return word.startsWith("-")
-                && Arguments.parameters(GLOBAL_OPTIONS).stream()
-                        .anyMatch(option -> option.takesValue() && option.names().contains(word));
+    /** Returns the help of the program. */
+    static String overview() {
+        StringBuilder text = new StringBuilder(INTRODUCTION);
+        for (Commands.Section section : Commands.SECTIONS) {
+            text.append(block(section.heading(), section.commands().stream().map(Help::summary)));
+        }
+        return text + SETTINGS + EXIT_CODES;
     }
 
-    /** Handles help, version and a missing command. */
-    static int root(CommandLookup lookup, Output out) throws IOException {
-        List<String> words = lookup.rest().stream().filter(word -> !word.startsWith("-")).toList();
-        if (lookup.rest().contains("--version") || words.equals(List.of("version"))) {
-            out.line("neuroctl " + version());
-            return ExitCode.OK;
-        }
-        boolean isHelp = lookup.rest().stream().anyMatch(List.of("help", "--help", "-h")::contains);
-        if (!isHelp && !lookup.rest().isEmpty()) {
-            throw CommandException.usage("missing command", "neuroctl help lists the commands");
-        }
-        String name = String.join(" ", words.subList(Math.min(1, words.size()), words.size()));
-        List<Command> group = CommandLookup.group(name);
-        if (name.isEmpty()) {
-            out.text(overview());
-        } else if (group.isEmpty()) {
-            out.text(of(CommandLookup.find(name)));
-        } else {
-            out.text(group(name, group));
-        }
-        return ExitCode.OK;
+    /** Returns the help of the commands that start with a word. */
+    static String group(String word) {
+        List<Class<? extends Action>> commands = Commands.group(word);
+        return "Usage: neuroctl "
+                + word
+                + " COMMAND\n"
+                + block("Commands", commands.stream().map(Help::summary))
+                + block(
+                        "Examples",
+                        commands.stream().limit(3).map(type -> Commands.about(type).footer()[0]))
+                + "\nneuroctl "
+                + word
+                + " COMMAND --help describes a command.\n";
     }
 
-    private static String overview() {
-        StringBuilder text =
-                new StringBuilder(
-                        """
-                        Command-line client for NeuroCache.
-
-                        Usage: neuroctl COMMAND [ARGUMENT...] [OPTION...]
-
-                        Examples:
-                          neuroctl status                                Is everything well?
-                          neuroctl explain http://127.0.0.1:8080/        Why is this page cached, or not?
-                          neuroctl cache origins                         Which origin is slow?
-                          neuroctl events --since 14:00 --until 14:10    What happened then?
-                          neuroctl cache purge --tag product-7           Purge all pages of a product.
-                        """);
-        for (CommandLookup.Section section : CommandLookup.SECTIONS) {
-            text.append('\n').append(section.heading()).append(":\n");
-            section.commands().get().forEach(command -> text.append(line(command)));
-        }
-        return text.append(
-                        """
-
-                        neuroctl help COMMAND describes a command; neuroctl version prints the version.
-
-                        Flags override NEURO_* environment variables, which override the current context.
-                        neuroctl context view --origin shows where each setting comes from.
-
-                        Exit codes:
-                          0    success
-                          1    failure
-                          2    wrong usage, or not confirmed
-                          3    not found
-                          4    temporary failure: try again later
-                          5    unauthorized
-                          6    unexpected current value (cas, put --if-absent)
-                          7    unhealthy (status --check, doctor)
-                          8    pending: some nodes may still serve the old content
-                          130  interrupted
-                          141  stdout closed by its reader
-                        """)
-                .toString();
-    }
-
-    private static String line(Command command) {
-        return "  %-24s %s%n".formatted(command.name(), command.summary());
-    }
-
-    /** Returns the help text of commands that start with the same word. */
-    private static String group(String name, List<Command> commands) {
-        StringBuilder text =
-                new StringBuilder("Usage: neuroctl " + name + " COMMAND\n\nCommands:\n");
-        commands.forEach(command -> text.append(line(command)));
-        text.append("\nExamples:\n");
-        for (Command command : commands.subList(0, Math.min(3, commands.size()))) {
-            int start = command.help().indexOf("\n  neuroctl ") + 1;
-            text.append(command.help(), start, command.help().indexOf('\n', start) + 1);
-        }
-        return text.append("\nneuroctl " + name + " COMMAND --help describes a command.\n")
-                .toString();
-    }
-
-    /** Returns the help text of a command. */
-    static String of(Command command) {
-        return command.help()
+    /** Returns the help of a command. */
+    static String of(Class<? extends Action> type) {
+        Command about = Commands.about(type);
+        CommandSpec spec = CommandSpec.forAnnotatedObject(type);
+        List<OptionSpec> global = CommandSpec.forAnnotatedObject(new GlobalOptions()).options();
+        return about.header()[0]
+                + "\n\nUsage: "
+                + synopsis(spec)
                 + "\n"
-                + GLOBAL_OPTIONS.replace("Default: 5s", "Default: " + command.timeout());
+                + block("Examples", Stream.of(about.footer()))
+                + block("Arguments", spec.positionalParameters().stream().map(Help::line))
+                + block("Options", spec.options().stream().map(Help::line))
+                + Stream.of(about.description())
+                        .map(text -> "\n" + text)
+                        .collect(Collectors.joining())
+                + block("Global options", global.stream().map(Help::line))
+                        .replace("Default: 5s", "Default: " + Commands.timeout(type));
     }
 
-    private static String version() {
-        try (InputStream in = Help.class.getResourceAsStream(RESOURCE)) {
-            if (in == null) {
-                return "development";
+    /** Returns a command with its arguments and its own options. */
+    static String synopsis(CommandSpec spec) {
+        List<String> words = new ArrayList<>(List.of("neuroctl", spec.name()));
+        words.addAll(List.of(spec.usageMessage().customSynopsis()));
+        if (spec.usageMessage().customSynopsis().length == 0) {
+            spec.positionalParameters().forEach(argument -> words.add(label(argument)));
+            for (OptionSpec option : spec.options()) {
+                String word = option.shortestName() + value(option);
+                words.add((option.required() ? word : "[" + word + "]") + dots(option));
             }
-            Properties properties = new Properties();
-            properties.load(in);
-            return properties.getProperty("version", "development");
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the version from the jar", e);
         }
+        return String.join(" ", words);
+    }
+
+    /** Returns an argument such as "[KEY...]", or an option such as "-n, --count N". */
+    static String label(ArgSpec argument) {
+        if (argument instanceof OptionSpec option) {
+            return String.join(", ", option.names()) + value(option) + dots(option);
+        }
+        String label = argument.paramLabel() + dots(argument);
+        return argument.arity().min() == 0 ? "[" + label + "]" : label;
+    }
+
+    private static String value(OptionSpec option) {
+        return option.arity().max() == 0 ? "" : " " + option.paramLabel();
+    }
+
+    private static String dots(ArgSpec argument) {
+        return argument.isMultiValue() && !argument.hideParamSyntax() ? "..." : "";
+    }
+
+    private static String line(ArgSpec argument) {
+        return "%-22s %s".formatted(label(argument), argument.description()[0]);
+    }
+
+    private static String summary(Class<? extends Action> type) {
+        return "%-24s %s".formatted(Commands.name(type), Commands.about(type).header()[0]);
+    }
+
+    /** Returns indented lines under a heading; nothing if there are none. */
+    private static String block(String heading, Stream<String> lines) {
+        String text = lines.map(line -> "  " + line + "\n").collect(Collectors.joining());
+        return text.isEmpty() ? "" : "\n" + heading + ":\n" + text;
+    }
+
+    static String version() throws IOException {
+        Properties properties = new Properties();
+        try (InputStream in = Help.class.getResourceAsStream(RESOURCE)) {
+            if (in != null) {
+                properties.load(in);
+            }
+        }
+        return properties.getProperty("version", "development");
     }
 }

@@ -3,6 +3,14 @@ package io.neurocache.neuroctl;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.ExitCode;
+import io.neurocache.neuroctl.command.GlobalOptions;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
+import io.neurocache.neuroctl.command.Settings;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -12,12 +20,12 @@ import java.io.PrintStream;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine;
 
 /**
  * The program {@code neuroctl}: finds the command, runs it, and reports every failure as {@code
  * error:}, {@code hint:} and an exit code.
- *
- * <p>Confined to the main thread.
  */
 public final class Neuroctl {
     private static final char REPLACEMENT = '\ufffd';
@@ -28,6 +36,9 @@ public final class Neuroctl {
     private final Io.Terminals terminals;
     private final Map<String, String> environment;
     private Color color = Color.NEVER;
+
+    /** The hint for wrong usage, once the command is known. */
+    private String helpHint = "neuroctl help lists the commands";
 
     Neuroctl(
             InputStream in,
@@ -58,20 +69,22 @@ public final class Neuroctl {
         color = Color.of(args, environment, terminals.err());
         try {
             requireText(args);
-            int code = dispatch(args);
+            dispatch(args);
             out.flush();
-            return code;
+            return ExitCode.OK;
         } catch (Output.OutputException e) {
             return e.isBrokenPipe()
                     ? ExitCode.BROKEN_PIPE
                     : fail(ExitCode.FAILED, e, "check that the disk is not full", debug);
         } catch (CommandException e) {
-            return flushed(fail(e.exitCode(), e, e.hint(), debug));
+            if (String.valueOf(e.getMessage()).isEmpty()) {
+                return flushed(e.exitCode());
+            }
+            return flushed(fail(e.exitCode(), e, e.hint().isEmpty() ? helpHint : e.hint(), debug));
         } catch (RaftClientException e) {
             if (isNoReply(e.reason()) && EdgeClient.isHttp(e.endpoint())) {
                 CommandException wrong =
-                        new CommandException(
-                                ExitCode.FAILED,
+                        CommandException.failed(
                                 e.endpoint() + " is the HTTP port",
                                 "use the Raft port in --endpoints, 7000 by default");
                 return flushed(fail(wrong.exitCode(), wrong, wrong.hint(), debug));
@@ -104,31 +117,50 @@ public final class Neuroctl {
         }
     }
 
-    private int dispatch(List<String> args) throws IOException {
-        CommandLookup lookup = CommandLookup.of(args);
-        if (lookup.command().isEmpty()) {
-            return Help.root(lookup, out);
+    private void dispatch(List<String> args) throws IOException {
+        GlobalOptions options = new GlobalOptions();
+        Invocation invocation = Invocation.of(args, options);
+        Optional<Class<? extends Action>> found = Commands.find(invocation.name());
+        if (found.isEmpty()) {
+            out.text(withoutCommand(invocation));
+            return;
         }
-        Command command = lookup.command().get();
-        if (!lookup.otherName().isEmpty() && !args.contains("-q") && !args.contains("--quiet")) {
-            err.println(
-                    "note: \""
-                            + lookup.otherName()
-                            + "\" is \"neuroctl "
-                            + command.name()
-                            + "\" here");
+        Class<? extends Action> type = found.get();
+        String name = Commands.name(type);
+        helpHint = "neuroctl " + name + " --help has examples";
+        CommandLine line = invocation.parse(type);
+        if (line.isUsageHelpRequested()) {
+            out.text(Help.of(type));
+            return;
         }
-        Arguments arguments = Arguments.parse(command, lookup.rest());
-        if (arguments.has("--help")) {
-            out.text(Help.of(command));
-            return ExitCode.OK;
+        Settings settings = new Settings(options, environment, Commands.timeout(type));
+        if (!name.equals(invocation.name()) && !settings.quiet()) {
+            err.println("note: \"" + invocation.name() + "\" is \"neuroctl " + name + "\" here");
         }
-        Settings settings = new Settings(arguments, environment, command.timeout());
-        ClientConfig config = config(settings, command.isOffline());
+        ClientConfig config = config(settings, type.isAnnotationPresent(Action.Offline.class));
         try (RaftClient client = new RaftClient(config)) {
-            Io io = new Io(in, out, err, terminals, settings, config, client);
-            return command.action().run(arguments, io);
+            line.<Action>getCommand()
+                    .run(new Io(in, out, err, terminals, settings, config, client));
         }
+    }
+
+    /** Returns the version, or the help of the program or of a group of commands. */
+    private static String withoutCommand(Invocation invocation) throws IOException {
+        String name = invocation.name();
+        List<String> rest = invocation.rest();
+        if (name.equals("version") || (name.isEmpty() && rest.contains("--version"))) {
+            return "neuroctl " + Help.version() + "\n";
+        }
+        if (!Commands.group(name).isEmpty()) {
+            return Help.group(name);
+        }
+        if (!name.isEmpty()) {
+            throw invocation.unknownCommand();
+        }
+        if (!rest.isEmpty() && !rest.contains("--help") && !rest.contains("-h")) {
+            throw CommandException.usage("missing command");
+        }
+        return Help.overview();
     }
 
     /**

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.neuroctl.command.Io;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,7 @@ class HelpTest {
     private static final Path FILES = Path.of("src/test/resources/help");
 
     static Stream<String> commands() {
-        List<String> names = CommandLookup.all().stream().map(Command::name).toList();
+        List<String> names = Commands.all().map(Commands::name).toList();
         Stream<String> groups =
                 names.stream()
                         .filter(name -> name.contains(" "))

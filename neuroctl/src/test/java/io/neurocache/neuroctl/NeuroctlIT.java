@@ -14,6 +14,9 @@ import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
+import io.neurocache.neuroctl.status.HealthTest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayInputStream;
@@ -194,6 +197,14 @@ class NeuroctlIT {
         Process bash = new ProcessBuilder("bash", "-n", file.toString()).inheritIO().start();
         assertEquals(0, bash.waitFor());
         assertEquals(2, run(out, "completion", "tcsh"));
+    }
+
+    @Test
+    void theManualHasEveryCommandWithItsOptions() {
+        assertEquals(0, run(out, "manual"));
+        String page = out.toString(UTF_8);
+        assertEquals(Commands.all().count(), page.lines().filter(".SS"::equals).count());
+        assertTrue(page.contains(".TP\n.B \\-\\-if\\-absent\nExit with 6"), page);
     }
 
     @Test
@@ -468,13 +479,14 @@ class NeuroctlIT {
                         "--tag",
                         "y",
                         "--content-type",
-                        "text/plain"));
+                        "text/plain"),
+                err::toString);
         assertEquals("created \"1\"\n", err.toString(UTF_8));
         assertEquals("x, y", requestFields.get("Cache-tag"));
         assertEquals("text/plain", requestFields.get("Content-type"));
         assertEquals(0, run(out, "cache", "get", "img/a?b", "--edge", edge));
         assertEquals("hello", out.toString(UTF_8));
-        byte[] large = new byte[300_000];
+        byte[] large = new byte[3_000_000];
         Arrays.fill(large, (byte) 7);
         Path file = Files.write(folder.resolve("large"), large);
         assertEquals(0, run(out, "cache", "put", "large", "@" + file, "--edge", edge));

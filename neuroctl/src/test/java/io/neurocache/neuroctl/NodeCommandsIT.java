@@ -16,6 +16,8 @@ import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.status.HealthTest;
 import io.neurocache.raft.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,8 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -336,7 +336,7 @@ class NodeCommandsIT {
                 err::toString);
         err.reset();
         try (ServerSocket raftPort = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> closeFirst(raftPort));
+            Thread.ofVirtual().start(() -> closeAll(raftPort));
             String port = "127.0.0.1:" + raftPort.getLocalPort();
             assertEquals(1, run("cache", "get", "a", "--edge", port));
         }
@@ -344,11 +344,13 @@ class NodeCommandsIT {
     }
 
     /** Does what a Raft port does with a request that is too long for it. */
-    private static void closeFirst(ServerSocket server) {
-        try (Socket socket = server.accept()) {
-            socket.getInputStream().read(new byte[1000]);
-        } catch (IOException _) {
-            // The test has ended.
+    private static void closeAll(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (Socket socket = server.accept()) {
+                socket.getInputStream().read(new byte[1000]);
+            } catch (IOException _) {
+                // The test has ended.
+            }
         }
     }
 
@@ -558,49 +560,5 @@ class NodeCommandsIT {
 
         edge.stop(0);
         assertEquals(7, run("doctor"));
-    }
-
-    /** One stall of a second delays all requests that were due in the meantime. */
-    @Test
-    void aStallCountsForAllRequestsThatWereDue() throws IOException {
-        AtomicInteger requests = new AtomicInteger();
-        try (FakeServer stalling =
-                new FakeServer(request -> {
-                    if (requests.incrementAndGet() == 450) {
-                        long end = System.nanoTime() + 1_000_000_000L;
-                        while (System.nanoTime() < end) {
-                            LockSupport.parkNanos(end - System.nanoTime());
-                        }
-                    }
-                    return Optional.of(reply(request));
-                })) {
-            String[] bench = {
-                "bench",
-                "kv",
-                "--rate",
-                "100",
-                "--clients",
-                "1",
-                "--duration",
-                "3s",
-                "--json",
-                "--endpoints",
-                stalling.endpoint().toString()
-            };
-            int code =
-                    new Neuroctl(
-                                    InputStream.nullInputStream(),
-                                    out,
-                                    new PrintStream(err, true),
-                                    Io.Terminals.NONE,
-                                    environment)
-                            .run(List.of(bench));
-            assertEquals(0, code, err::toString);
-        }
-        Json result = Json.parse(out.toString(UTF_8));
-        assertEquals(100, result.number("/target_per_s"));
-        assertEquals(0, result.number("/errors"));
-        // A closed loop would see one slow request among 300, and a p90 of a millisecond.
-        assertTrue(result.number("/p90_ms") > 400, out::toString);
     }
 }

@@ -1,8 +1,10 @@
 package io.neurocache.neuroctl;
 
-import static io.neurocache.neuroctl.CommandLookup.find;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.GlobalOptions;
+import io.neurocache.neuroctl.command.Settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,19 +14,20 @@ import org.junit.jupiter.api.Test;
 class SettingsTest {
     @Test
     void aSnapshotHasALongerDefaultTimeoutThanARead() throws IOException {
-        assertEquals(Duration.ofSeconds(5), timeout(find("get"), Map.of(), "alpha"));
-        assertEquals(Duration.ofMinutes(5), timeout(find("snapshot save"), Map.of()));
+        Map<String, String> environment = Map.of("NEURO_TIMEOUT", "9s");
+        assertEquals(Duration.ofSeconds(5), timeout(Map.of(), "get", "alpha"));
+        assertEquals(Duration.ofMinutes(5), timeout(Map.of(), "snapshot", "save"));
         assertEquals(
-                Duration.ofSeconds(2),
-                timeout(find("snapshot save"), Map.of("NEURO_TIMEOUT", "9s"), "--timeout", "2s"));
-        assertEquals(
-                Duration.ofSeconds(9),
-                timeout(find("snapshot save"), Map.of("NEURO_TIMEOUT", "9s")));
+                Duration.ofSeconds(2), timeout(environment, "snapshot", "save", "--timeout", "2s"));
+        assertEquals(Duration.ofSeconds(9), timeout(environment, "snapshot", "save"));
     }
 
-    private static Duration timeout(
-            Command command, Map<String, String> environment, String... args) throws IOException {
-        Arguments arguments = Arguments.parse(command, List.of(args));
-        return new Settings(arguments, environment, command.timeout()).client().timeout();
+    private static Duration timeout(Map<String, String> environment, String... args)
+            throws IOException {
+        GlobalOptions options = new GlobalOptions();
+        Invocation invocation = Invocation.of(List.of(args), options);
+        Class<? extends Action> type = Commands.find(invocation.name()).orElseThrow();
+        invocation.parse(type);
+        return new Settings(options, environment, Commands.timeout(type)).client().timeout();
     }
 }

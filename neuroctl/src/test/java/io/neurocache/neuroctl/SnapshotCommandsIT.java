@@ -9,6 +9,7 @@ import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;

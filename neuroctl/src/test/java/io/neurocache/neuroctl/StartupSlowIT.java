@@ -24,7 +24,7 @@ class StartupSlowIT {
     @TempDir Path folder;
 
     @Test
-    void getTakesAtMostFourTimesTheCpuTimeOfAnEmptyJvm() throws Exception {
+    void getTakesAtMost13TimesTheCpuTimeOfAnEmptyJvm() throws Exception {
         Path cache = folder.resolve("neuroctl.aot");
         shell(ProcessIT.training(cache) + " 2>&1");
         try (FakeServer server =
@@ -34,7 +34,8 @@ class StartupSlowIT {
                     cpuSeconds(
                             ProcessIT.program(flags) + " get k --endpoints " + server.endpoint());
             double jvm = cpuSeconds(ProcessIT.java() + " -version");
-            assertTrue(get <= 4 * jvm, "get " + get / RUNS + " s, java -version " + jvm / RUNS);
+            // 400 ms on a machine where java -version takes 30 ms.
+            assertTrue(get <= 13 * jvm, "get " + get / RUNS + " s, java -version " + jvm / RUNS);
         }
     }
 

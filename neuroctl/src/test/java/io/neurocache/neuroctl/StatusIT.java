@@ -7,6 +7,7 @@ import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.neuroctl.command.Io;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.TokenList;
+import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -16,6 +16,7 @@ class ArchitectureTest {
     /** The packages, lowest first: each uses only those before it, and the Raft library. */
     private static final List<String> PACKAGES =
             List.of(
+                    "io.neurocache.cluster.admin",
                     "io.neurocache.cluster.btree",
                     "io.neurocache.cluster.protocol",
                     "io.neurocache.cluster.state",

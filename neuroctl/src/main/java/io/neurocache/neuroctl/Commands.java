@@ -1,0 +1,180 @@
+package io.neurocache.neuroctl;
+
+import io.neurocache.neuroctl.access.CertInitCommand;
+import io.neurocache.neuroctl.access.CertShowCommand;
+import io.neurocache.neuroctl.access.TokenCreateCommand;
+import io.neurocache.neuroctl.access.TokenListCommand;
+import io.neurocache.neuroctl.access.TokenRevokeCommand;
+import io.neurocache.neuroctl.cache.CacheGetCommand;
+import io.neurocache.neuroctl.cache.CacheLsCommand;
+import io.neurocache.neuroctl.cache.CacheOriginsCommand;
+import io.neurocache.neuroctl.cache.CachePrefetchCommand;
+import io.neurocache.neuroctl.cache.CachePurgeCommand;
+import io.neurocache.neuroctl.cache.CachePutCommand;
+import io.neurocache.neuroctl.cache.CacheSlabsCommand;
+import io.neurocache.neuroctl.cache.CacheStatCommand;
+import io.neurocache.neuroctl.cache.CacheTopCommand;
+import io.neurocache.neuroctl.cache.CacheWarmCommand;
+import io.neurocache.neuroctl.cache.ExplainCommand;
+import io.neurocache.neuroctl.cluster.ClusterAddCommand;
+import io.neurocache.neuroctl.cluster.ClusterDrainCommand;
+import io.neurocache.neuroctl.cluster.ClusterFenceCommand;
+import io.neurocache.neuroctl.cluster.ClusterMembersCommand;
+import io.neurocache.neuroctl.cluster.ClusterPromoteCommand;
+import io.neurocache.neuroctl.cluster.ClusterRemoveCommand;
+import io.neurocache.neuroctl.cluster.ClusterTransferLeaderCommand;
+import io.neurocache.neuroctl.cluster.SnapshotRestoreCommand;
+import io.neurocache.neuroctl.cluster.SnapshotSaveCommand;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.config.ConfigApplyCommand;
+import io.neurocache.neuroctl.config.ConfigCheckCommand;
+import io.neurocache.neuroctl.config.ConfigHistoryCommand;
+import io.neurocache.neuroctl.config.ConfigReloadCommand;
+import io.neurocache.neuroctl.config.ConfigRollbackCommand;
+import io.neurocache.neuroctl.config.ConfigViewCommand;
+import io.neurocache.neuroctl.context.ContextListCommand;
+import io.neurocache.neuroctl.context.ContextSetCommand;
+import io.neurocache.neuroctl.context.ContextUseCommand;
+import io.neurocache.neuroctl.context.ContextViewCommand;
+import io.neurocache.neuroctl.keys.CasCommand;
+import io.neurocache.neuroctl.keys.DelCommand;
+import io.neurocache.neuroctl.keys.GetCommand;
+import io.neurocache.neuroctl.keys.PutCommand;
+import io.neurocache.neuroctl.keys.ScanCommand;
+import io.neurocache.neuroctl.keys.WatchCommand;
+import io.neurocache.neuroctl.predict.PredictActivateCommand;
+import io.neurocache.neuroctl.predict.PredictDeactivateCommand;
+import io.neurocache.neuroctl.predict.PredictOffCommand;
+import io.neurocache.neuroctl.predict.PredictOnCommand;
+import io.neurocache.neuroctl.predict.PredictReportCommand;
+import io.neurocache.neuroctl.predict.PredictStatusCommand;
+import io.neurocache.neuroctl.predict.PredictTrainCommand;
+import io.neurocache.neuroctl.status.DoctorCommand;
+import io.neurocache.neuroctl.status.EventsCommand;
+import io.neurocache.neuroctl.status.LogsCommand;
+import io.neurocache.neuroctl.status.StatusCommand;
+import io.neurocache.neuroctl.status.UiCommand;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/**
+ * The list of all commands. A start builds picocli's model of only the one that is called, because
+ * those of all commands would double its time.
+ */
+final class Commands {
+    /** Commands under one heading of the help. */
+    record Section(String heading, List<Class<? extends Action>> commands) {}
+
+    static final List<Section> SECTIONS =
+            List.of(
+                    new Section(
+                            "Keys and values",
+                            List.of(
+                                    GetCommand.class,
+                                    PutCommand.class,
+                                    DelCommand.class,
+                                    CasCommand.class,
+                                    ScanCommand.class,
+                                    WatchCommand.class)),
+                    new Section(
+                            "Cached objects",
+                            List.of(
+                                    ExplainCommand.class,
+                                    CacheGetCommand.class,
+                                    CachePutCommand.class,
+                                    CachePurgeCommand.class,
+                                    CachePrefetchCommand.class,
+                                    CacheWarmCommand.class,
+                                    CacheLsCommand.class,
+                                    CacheStatCommand.class,
+                                    CacheTopCommand.class,
+                                    CacheOriginsCommand.class,
+                                    CacheSlabsCommand.class)),
+                    new Section(
+                            "Prediction",
+                            List.of(
+                                    PredictReportCommand.class,
+                                    PredictStatusCommand.class,
+                                    PredictOnCommand.class,
+                                    PredictOffCommand.class,
+                                    PredictTrainCommand.class,
+                                    PredictActivateCommand.class,
+                                    PredictDeactivateCommand.class)),
+                    new Section(
+                            "Cluster",
+                            List.of(
+                                    StatusCommand.class,
+                                    UiCommand.class,
+                                    EventsCommand.class,
+                                    LogsCommand.class,
+                                    DoctorCommand.class,
+                                    ClusterMembersCommand.class,
+                                    ClusterAddCommand.class,
+                                    ClusterDrainCommand.class,
+                                    ClusterFenceCommand.class,
+                                    ClusterPromoteCommand.class,
+                                    ClusterRemoveCommand.class,
+                                    ClusterTransferLeaderCommand.class,
+                                    SnapshotSaveCommand.class,
+                                    SnapshotRestoreCommand.class)),
+                    new Section(
+                            "Sites and origins of all nodes",
+                            List.of(
+                                    ConfigCheckCommand.class,
+                                    ConfigApplyCommand.class,
+                                    ConfigViewCommand.class,
+                                    ConfigHistoryCommand.class,
+                                    ConfigRollbackCommand.class,
+                                    ConfigReloadCommand.class)),
+                    new Section(
+                            "Access",
+                            List.of(
+                                    TokenCreateCommand.class,
+                                    TokenListCommand.class,
+                                    TokenRevokeCommand.class,
+                                    CertInitCommand.class,
+                                    CertShowCommand.class)),
+                    new Section(
+                            "Settings of neuroctl",
+                            List.of(
+                                    ContextListCommand.class,
+                                    ContextUseCommand.class,
+                                    ContextSetCommand.class,
+                                    ContextViewCommand.class,
+                                    CompletionCommand.class,
+                                    ManualCommand.class)));
+
+    private Commands() {}
+
+    static Stream<Class<? extends Action>> all() {
+        return SECTIONS.stream().flatMap(section -> section.commands().stream());
+    }
+
+    /** Returns the command with this name or alias. */
+    static Optional<Class<? extends Action>> find(String name) {
+        return all().filter(type ->
+                        name(type).equals(name) || List.of(about(type).aliases()).contains(name))
+                .findFirst();
+    }
+
+    /** Returns the commands whose names start with a word, such as those of "cache". */
+    static List<Class<? extends Action>> group(String word) {
+        return all().filter(type -> name(type).startsWith(word + " ")).toList();
+    }
+
+    static Command about(Class<? extends Action> type) {
+        return type.getAnnotation(Command.class);
+    }
+
+    static String name(Class<? extends Action> type) {
+        return about(type).name();
+    }
+
+    /** Returns the default of {@code --timeout} for a command. */
+    static String timeout(Class<? extends Action> type) {
+        Action.Timeout timeout = type.getAnnotation(Action.Timeout.class);
+        return timeout == null ? "5s" : timeout.value();
+    }
+}

@@ -1,0 +1,104 @@
+package io.neurocache.neuroctl;
+
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.GlobalOptions;
+import io.neurocache.neuroctl.command.Io;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "completion",
+        header = "Print the completion script of a shell.",
+        footer = {
+            "neuroctl completion bash > /etc/bash_completion.d/neuroctl",
+            "neuroctl completion zsh > ~/.neuroctl.zsh && echo '. ~/.neuroctl.zsh' >> ~/.zshrc",
+            "neuroctl completion fish > ~/.config/fish/completions/neuroctl.fish"
+        })
+@Action.Offline
+final class CompletionCommand implements Action {
+
+    @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish.")
+    String shell = "";
+
+    @Override
+    public void run(Io io) throws IOException {
+        switch (shell) {
+            case "bash", "zsh" -> io.out().text(AutoComplete.bash("neuroctl", tree()));
+            case "fish" -> io.out().text(fish());
+            default ->
+                    throw CommandException.usage(
+                            "unknown shell \"" + shell + "\"", "use bash, zsh or fish");
+        }
+    }
+
+    /** Returns all commands as picocli's subcommands. Its script works in bash and zsh. */
+    private static CommandLine tree() {
+        CommandLine root = new CommandLine(CommandSpec.create().name("neuroctl"));
+        for (Class<? extends Action> type : Commands.all().toList()) {
+            String[] words = Commands.name(type).split(" ", 2);
+            if (words.length == 2 && !root.getSubcommands().containsKey(words[0])) {
+                root.addSubcommand(words[0], CommandSpec.create());
+            }
+            CommandLine command = new CommandLine(type).addMixin("global", new GlobalOptions());
+            command.getCommandSpec().name(words[words.length - 1]).aliases(new String[0]);
+            for (OptionSpec option : List.copyOf(command.getCommandSpec().options())) {
+                if (option.type().isEnum()) { // picocli would offer the constants in upper case.
+                    command.getCommandSpec()
+                            .remove(option)
+                            .addOption(
+                                    option.toBuilder()
+                                            .completionCandidates(
+                                                    Invocation.constants(option.type()))
+                                            .build());
+                }
+            }
+            root.getSubcommands().getOrDefault(words[0], root).addSubcommand(command);
+        }
+        return root.addSubcommand("help", CommandSpec.create())
+                .addSubcommand("version", CommandSpec.create());
+    }
+
+    private static String fish() {
+        Set<String> lines = new LinkedHashSet<>(List.of("-f"));
+        for (Class<? extends Action> type : Commands.all().toList()) {
+            String[] words = Commands.name(type).split(" ", 2);
+            String last = words[words.length - 1];
+            String condition = "-n __fish_use_subcommand";
+            if (words.length == 2) {
+                lines.add(condition + " -a " + words[0]);
+                condition = seen(words[0]);
+            }
+            lines.add(
+                    condition + " -a " + last + " -d " + quoted(Commands.about(type).header()[0]));
+            for (OptionSpec option : CommandSpec.forAnnotatedObject(type).options()) {
+                lines.add(
+                        seen(last)
+                                + " -l "
+                                + option.longestName().substring(2)
+                                + (option.arity().max() == 0 ? " -d " : " -r -d ")
+                                + quoted(option.description()[0]));
+            }
+        }
+        return lines.stream()
+                .map(line -> "complete -c neuroctl " + line + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String seen(String word) {
+        return "-n '__fish_seen_subcommand_from " + word + "'";
+    }
+
+    private static String quoted(String text) {
+        return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
+    }
+}

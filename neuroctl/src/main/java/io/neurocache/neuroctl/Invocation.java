@@ -1,0 +1,160 @@
+package io.neurocache.neuroctl;
+
+import io.neurocache.base.Suggestion;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.GlobalOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * A command line, divided into the name of a command and the rest. Global options may come first.
+ *
+ * @param name empty if the line has only options
+ * @param global the model of the global options, which {@link #parse} fills
+ */
+record Invocation(String name, List<String> rest, CommandSpec global) {
+    /** Commands of etcdctl and redis-cli for features that NeuroCache does not have. */
+    private static final Set<String> UNSUPPORTED =
+            Set.of("expire", "ttl", "setex", "persist", "lease", "txn", "multi", "exec");
+
+    /** Groups of etcdctl, in which some commands are aliases of ours. */
+    private static final Set<String> OTHER_GROUPS = Set.of("member", "endpoint");
+
+    /** A hint must not make a command affect everything, or skip its confirmation. */
+    private static final Set<String> NEVER_SUGGESTED = Set.of("--all", "--yes");
+
+    static Invocation of(List<String> args, GlobalOptions options) {
+        CommandSpec global = CommandSpec.forAnnotatedObject(options);
+        List<String> rest = new ArrayList<>(args);
+        String name = removeFirstWord(rest, global);
+        if (name.equals("help")) {
+            rest.add("--help");
+            name = removeFirstWord(rest, global);
+        }
+        if (name.equals("get") && rest.remove("--prefix")) {
+            name = "get --prefix";
+        } else if (Commands.find(name).isEmpty()
+                && (OTHER_GROUPS.contains(name) || !Commands.group(name).isEmpty())) {
+            name = (name + " " + removeFirstWord(rest, global)).strip();
+        }
+        return new Invocation(name, rest, global);
+    }
+
+    /** Removes and returns the first argument that is neither an option nor an option's value. */
+    private static String removeFirstWord(List<String> rest, CommandSpec global) {
+        for (int i = 0; i < rest.size(); i++) {
+            OptionSpec option = global.optionsMap().get(rest.get(i));
+            if (option != null) {
+                i += option.arity().min();
+            } else if (!rest.get(i).startsWith("-")) {
+                return rest.remove(i);
+            }
+        }
+        return "";
+    }
+
+    /** Returns the error for a name that selects no command. */
+    CommandException unknownCommand() {
+        if (UNSUPPORTED.contains(name)) {
+            return CommandException.usage(
+                    "\"" + name + "\": keys have neither expiry nor leases nor transactions",
+                    "neuroctl cas changes a key only if it has the expected value");
+        }
+        List<String> known =
+                Stream.concat(Stream.of("help", "version"), Commands.all().map(Commands::name))
+                        // "cache delete" must not suggest "del", which does something else.
+                        .filter(each -> each.contains(" ") || !name.contains(" "))
+                        .toList();
+        return CommandException.usage(
+                "unknown command \"" + name + "\"",
+                Suggestion.nearest(name, known)
+                        .map(Invocation::didYouMean)
+                        .orElse("neuroctl help lists the commands"));
+    }
+
+    /** Creates the command, and sets its fields and the global options. */
+    CommandLine parse(Class<? extends Action> type) throws CommandException {
+        CommandLine line = new CommandLine(type);
+        line.getCommandSpec().addMixin("global", global);
+        line.setExpandAtFiles(false) // @FILE is a value, which the command reads.
+                .setOverwrittenOptionsAllowed(true)
+                .setAllowOptionsAsOptionParameters(true)
+                .setCaseInsensitiveEnumValuesAllowed(true);
+        try {
+            line.parseArgs(rest.toArray(String[]::new));
+            return line;
+        } catch (UnmatchedArgumentException e) {
+            throw unmatched(e, line.getCommandSpec());
+        } catch (ParameterException e) {
+            throw CommandException.usage(reword(e)).causedBy(e);
+        }
+    }
+
+    private static CommandException unmatched(UnmatchedArgumentException e, CommandSpec spec) {
+        String word = e.getUnmatched().getFirst();
+        if (!e.isUnknownOption()) {
+            return CommandException.usage("unexpected argument \"" + word + "\"");
+        }
+        String option = word.split("=", 2)[0];
+        List<String> known =
+                spec.optionsMap().keySet().stream()
+                        .filter(each -> !NEVER_SUGGESTED.contains(each))
+                        .toList();
+        return CommandException.usage(
+                "unknown option \"" + option + "\"",
+                Suggestion.nearest(option, known).map(Invocation::didYouMean).orElse(""));
+    }
+
+    private static String didYouMean(String word) {
+        return "did you mean \"" + word + "\"?";
+    }
+
+    /** Rewords picocli's messages, which name Java types and the indexes of arguments. */
+    private static String reword(ParameterException e) {
+        if (e instanceof MissingParameterException missing) {
+            ArgSpec first = missing.getMissing().getFirst();
+            boolean lacksValue = String.valueOf(e.getMessage()).contains("parameter for option");
+            return nameOf(first)
+                    + (lacksValue ? " needs a value: " + first.paramLabel() : " is missing");
+        }
+        ArgSpec argument = e.getArgSpec();
+        if (argument == null || e.getValue() == null) {
+            return String.valueOf(e.getMessage());
+        }
+        Class<?> type = argument.auxiliaryTypes()[0];
+        if (type == boolean.class) {
+            return nameOf(argument) + " takes no value";
+        }
+        String expected =
+                type.isEnum() ? choices(type) : type == Path.class ? "a file name" : "an integer";
+        return "%s must be %s, not \"%s\"".formatted(nameOf(argument), expected, e.getValue());
+    }
+
+    private static String nameOf(ArgSpec argument) {
+        return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+    }
+
+    /** Returns the constants of an enum as users write them. */
+    static List<String> constants(Class<?> type) {
+        return Stream.of(type.getEnumConstants())
+                .map(each -> each.toString().toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    private static String choices(Class<?> type) {
+        List<String> names = constants(type);
+        return String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.getLast();
+    }
+}

@@ -1,0 +1,76 @@
+package io.neurocache.neuroctl.access;
+
+import io.neurocache.base.Sha256;
+import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.TokenList;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "token create",
+        header = "Create a token for HTTP requests to all nodes, and print it.",
+        customSynopsis = "--scope read|purge|admin [--name TEXT]",
+        footer = {
+            "neuroctl token create --scope purge --name \"deploy script\"",
+            "neuroctl token create --scope read > /etc/prometheus/neurocache-token"
+        })
+public final class TokenCreateCommand implements Action {
+    private static final int SECRET_BYTES = 32;
+    private static final int MAX_NAME_CHARS = 100;
+
+    /** Lets scanners for leaked secrets recognize a token. */
+    private static final String PREFIX = "nc_";
+
+    enum Scope {
+        READ,
+        PURGE,
+        ADMIN
+    }
+
+    @Option(
+            names = "--scope",
+            required = true,
+            paramLabel = "SCOPE",
+            description =
+                    "read: metrics, events, dashboard; purge: also purges; admin: everything.")
+    Scope scope = Scope.READ;
+
+    @Option(names = "--name", paramLabel = "TEXT", description = "What the token is for.")
+    String name = "";
+
+    private record Created(String id, String scope, String token) {}
+
+    @Override
+    public void run(Io io) throws IOException {
+        if (name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
+            throw CommandException.usage("--name takes up to 100 characters on one line");
+        }
+        SecureRandom random = new SecureRandom();
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        String secret = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        String id = HexFormat.of().toHexDigits(random.nextInt());
+        String scopeName = scope.name().toLowerCase(Locale.ROOT);
+        String hash = HexFormat.of().formatHex(Sha256.of(secret));
+        long now = Instant.now().getEpochSecond();
+        Tokens.change(
+                tokens -> tokens.with(new TokenList.Token(id, scopeName, hash, now, name)), io);
+        io.data(new Created(id, scopeName, secret), List.of(secret));
+        io.info("created token " + id + " with scope " + scopeName + "; it is not shown again");
+        try {
+            Tokens.awaitNodes(io);
+        } catch (RaftClientException e) {
+            io.info("some nodes do not accept it yet: " + e.getMessage());
+        }
+    }
+}

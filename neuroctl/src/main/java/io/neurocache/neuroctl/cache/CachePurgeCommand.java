@@ -1,0 +1,137 @@
+package io.neurocache.neuroctl.cache;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.EdgeOption;
+import io.neurocache.neuroctl.command.Format;
+import io.neurocache.neuroctl.command.Io;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sends the purge to an edge, because only its routes say under which keys a URL is stored. */
+@Command(
+        name = "cache purge",
+        header = "Purge cached objects on all edges. Exits with 8 if some may still serve them.",
+        customSynopsis = "KEY... | --tag T... | --prefix P | --all [--soft] [--wait] [--dry-run]",
+        footer = {
+            "neuroctl cache purge https://example.com/logo.png",
+            "neuroctl cache purge --tag release-7 --tag release-8",
+            "neuroctl cache purge --prefix https://example.com/img/ --dry-run"
+        })
+@Action.Timeout("15s") // Edges respond earlier, and then say what went wrong.
+public final class CachePurgeCommand implements Action {
+    @Parameters(paramLabel = "KEY", description = "URL or path of a page, or key as in /cache/KEY.")
+    List<String> keys = List.of();
+
+    @Option(
+            names = "--tag",
+            paramLabel = "T",
+            description = "All objects with this tag. Repeatable.")
+    List<String> tags = List.of();
+
+    // A list, so that a second prefix is rejected instead of replacing the first.
+    @Option(
+            names = "--prefix",
+            paramLabel = "P",
+            hideParamSyntax = true,
+            description = "All objects whose key has this prefix. Asks for confirmation.")
+    List<String> prefixes = List.of();
+
+    @Option(names = "--all", description = "All objects. Asks for confirmation.")
+    boolean isAll;
+
+    @Option(
+            names = "--soft",
+            description = "Mark the objects stale instead of removing them. Does not ask.")
+    boolean isSoft;
+
+    @Option(names = "--dry-run", description = "Count the objects, but purge none.")
+    boolean isDryRun;
+
+    @Mixin final PendingWrite pending = new PendingWrite();
+    @Mixin final EdgeOption edge = new EdgeOption();
+
+    /** The body of {@code POST /purge}. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Request(
+            boolean soft,
+            @Nullable List<String> keys,
+            @Nullable List<String> tags,
+            @Nullable String prefix,
+            @Nullable Boolean all) {}
+
+    /** The number of objects that edges have reported, and whether there are no more. */
+    private record Count(long objects, boolean isComplete) {
+        @Override
+        public String toString() {
+            return (isComplete ? "" : "more than ")
+                    + (objects == 1 ? "1 object" : objects + " objects");
+        }
+    }
+
+    @Override
+    public void run(Io io) throws IOException {
+        if (Math.min(1, keys.size()) + Math.min(1, tags.size()) + prefixes.size() + (isAll ? 1 : 0)
+                != 1) {
+            throw CommandException.usage(
+                    "cache purge takes exactly one of KEY..., --tag T, --prefix P and --all");
+        }
+        if (isDryRun) {
+            io.out().line(count(io) + " would be purged");
+            return;
+        }
+        String detail = tags.isEmpty() ? "" : "; objects with a tag are not counted";
+        if (isAll || !prefixes.isEmpty()) {
+            Count count = count(io);
+            if (count.objects() > 0 && !isSoft) {
+                io.confirm(count + " would be purged on all edges");
+            }
+            detail = ": " + count;
+        }
+        Request request =
+                new Request(
+                        isSoft,
+                        keys.isEmpty() ? null : keys,
+                        tags.isEmpty() ? null : tags,
+                        prefixes.isEmpty() ? null : prefixes.getFirst(),
+                        isAll ? true : null);
+        EdgeClient.Response response =
+                edge.client(io).post("/purge", AdminJson.write(request)).require(200, 202);
+        PendingWrite.Result result = pending.finish(response, edge, io);
+        boolean isFound = !Boolean.FALSE.equals(result.found());
+        if (io.format().isObject()) {
+            io.object(result);
+        } else if (io.format() == Format.TABLE && isFound) {
+            io.info("purged on all edges" + detail);
+        }
+        if (!isFound) {
+            throw CommandException.notFound(
+                    "no edge had the object", "neuroctl cache ls lists the cached objects");
+        }
+    }
+
+    private Count count(Io io) throws IOException {
+        if (!tags.isEmpty()) {
+            throw CommandException.usage(
+                    "objects cannot be counted by tag", "purge them without --dry-run");
+        }
+        String parameter = isAll ? "all" : keys.isEmpty() ? "prefix" : "key";
+        EdgeClient client = edge.client(io);
+        Count sum = new Count(0, true);
+        for (String value : isAll ? List.of("true") : keys.isEmpty() ? prefixes : keys) {
+            String path = EdgeClient.query("/admin/purge", parameter, value);
+            AdminReply.PurgeCount count = client.json(path, AdminReply.PurgeCount.class);
+            sum = new Count(sum.objects() + count.objects(), sum.isComplete() && count.complete());
+        }
+        return sum;
+    }
+}

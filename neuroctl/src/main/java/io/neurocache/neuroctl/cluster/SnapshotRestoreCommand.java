@@ -1,0 +1,106 @@
+package io.neurocache.neuroctl.cluster;
+
+import io.neurocache.cluster.recovery.ClusterRecovery;
+import io.neurocache.cluster.recovery.ClusterRecovery.Restored;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.OutputFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "snapshot restore",
+        header = "Create the data directory of a new cluster from a snapshot or a stopped node.",
+        footer = {
+            "neuroctl snapshot restore backup.snap --data-dir /var/lib/neurocache",
+            "neuroctl snapshot restore /mnt/n2 --data-dir /var/lib/neurocache --id 2"
+        })
+@Action.Offline
+public final class SnapshotRestoreCommand implements Action {
+    /** Where a node keeps its Raft data within its data directory. */
+    private static final String RAFT = "raft";
+
+    private static final String NEXT_STEPS =
+            """
+            Tokens that were revoked later are valid again. Objects without an origin are lost.
+            Restore on one node only: each restored directory is a cluster of its own. Next:
+            1. In nodes.yaml, give all other nodes "role: joins".
+            2. Start this node with the restored directory, and the others with empty ones.
+            3. Add each of the others: neuroctl cluster add --help. Then remove "role: joins".
+            4. Check neuroctl token list, and revoke those tokens again.\
+            """;
+
+    @Parameters(
+            paramLabel = "SOURCE",
+            description = "File of \"snapshot save\", or a stopped node's data directory.")
+    Path source = Path.of("");
+
+    @Option(
+            names = "--data-dir",
+            required = true,
+            paramLabel = "DIR",
+            description = "New or empty data directory. Required.")
+    Path dataDir = Path.of("");
+
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "Id of the one node to restore; the others join it. Default: 1.")
+    int id = 1;
+
+    @Override
+    public void run(Io io) throws IOException {
+        CommandException.requireRange("--id", id, MemberId.MAX);
+        if (!Files.exists(source)) {
+            throw CommandException.notFound(source + " does not exist", "check the path");
+        }
+        Path directory = dataDir.toAbsolutePath();
+        create(directory);
+        Restored restored = restore(directory);
+        io.info("restored " + restored.keys() + " keys to " + directory + ", for --id " + id);
+        io.info(
+                "This copy ends at term %d, index %d. The new cluster lacks what was written later."
+                                .formatted(restored.term(), restored.index())
+                        + " Do not start the old cluster again.");
+        io.info(NEXT_STEPS);
+    }
+
+    private static void create(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            Files.createDirectories(directory, OutputFiles.mode("rwx------"));
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            if (files.findAny().isPresent()) {
+                throw CommandException.failed(
+                        directory + " is not empty",
+                        "choose a new directory, so that nothing is overwritten");
+            }
+        }
+    }
+
+    private Restored restore(Path directory) throws IOException {
+        Path data = Files.isDirectory(source.resolve(RAFT)) ? source.resolve(RAFT) : source;
+        try {
+            return ClusterRecovery.restore(data, directory.resolve(RAFT), id);
+        } catch (ZipException e) {
+            throw CommandException.failed(
+                    source + " is not a complete snapshot: " + e.getMessage(),
+                    "use a file from \"neuroctl snapshot save\"");
+        } catch (IOException e) {
+            if (!Files.isDirectory(source)) {
+                throw e;
+            }
+            String hint =
+                    "use the data directory of a stopped node; if it is damaged, restore another"
+                            + " node's, a backup, or raft/raft-ID.snap if it exists";
+            throw CommandException.failed(String.valueOf(e.getMessage()), hint).causedBy(e);
+        }
+    }
+}

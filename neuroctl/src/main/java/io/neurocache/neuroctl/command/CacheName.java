@@ -1,0 +1,82 @@
+package io.neurocache.neuroctl.command;
+
+import io.neurocache.raft.ByteString;
+import java.util.Locale;
+
+/**
+ * What a user calls a cached object: the URL of a page, or a key as in {@code /cache/KEY}.
+ *
+ * @param scheme "http" or "https" for a page, else empty
+ * @param host as in the request for a page, with the port unless it is 80 or 443; else empty
+ * @param target path and query of a page, or the key
+ */
+public record CacheName(String scheme, String host, String target) {
+    private static final String OBJECTS = "/cache/";
+
+    /** Parses a URL, however its host is written, or a key. */
+    public static CacheName of(String text) {
+        String start = text.substring(0, Math.min(8, text.length())).toLowerCase(Locale.ROOT);
+        String scheme =
+                start.startsWith("https://") ? "https" : start.startsWith("http://") ? "http" : "";
+        if (scheme.isEmpty()) {
+            return new CacheName("", "", text);
+        }
+        int from = scheme.length() + 3;
+        int path = from;
+        while (path < text.length() && "/?#".indexOf(text.charAt(path)) < 0) {
+            path++;
+        }
+        int fragment = text.indexOf('#', path);
+        String rest = encoded(text.substring(path, fragment < 0 ? text.length() : fragment));
+        String host = host(text.substring(from, path).toLowerCase(Locale.ROOT));
+        // The URL of an object on an edge, as used with curl.
+        if (isLoopback(host) && rest.startsWith(OBJECTS)) {
+            return new CacheName("", "", rest.substring(OBJECTS.length()));
+        }
+        return new CacheName(scheme, host, rest.startsWith("/") ? rest : "/" + rest);
+    }
+
+    private static String host(String authority) {
+        String host = authority.replaceFirst(":(80|443)?$", "");
+        return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    }
+
+    private static boolean isLoopback(String host) {
+        String name = host.replaceFirst(":\\d+$", "");
+        return name.equals("localhost") || name.startsWith("127.") || name.equals("[::1]");
+    }
+
+    /** Encodes what browsers show decoded. */
+    private static String encoded(String target) {
+        StringBuilder to = new StringBuilder();
+        for (byte b : ByteString.utf8(target).array()) {
+            if (b > ' ' && b < 0x7f) {
+                to.append((char) b);
+            } else {
+                to.append('%')
+                        .append(
+                                Integer.toHexString(0x100 | (b & 0xff))
+                                        .substring(1)
+                                        .toUpperCase(Locale.ROOT));
+            }
+        }
+        return to.toString();
+    }
+
+    public boolean isPage() {
+        return !scheme.isEmpty();
+    }
+
+    /** Returns the path of the request that gets the object from an edge. */
+    public String path() throws CommandException {
+        if (isPage()) {
+            return target;
+        }
+        if (target.isEmpty() || !target.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '#')) {
+            throw CommandException.failed(
+                    "InvalidKey: a cache key must be valid in a URL",
+                    "percent-encode spaces, # and characters outside ASCII, such as %20");
+        }
+        return OBJECTS + target;
+    }
+}

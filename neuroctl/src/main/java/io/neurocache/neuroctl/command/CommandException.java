@@ -1,0 +1,62 @@
+package io.neurocache.neuroctl.command;
+
+import java.io.IOException;
+
+/** A failed command, with a message and a hint for the user. */
+public final class CommandException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private final int exitCode;
+    private final String hint;
+
+    public CommandException(int exitCode, String message, String hint) {
+        super(message);
+        this.exitCode = exitCode;
+        this.hint = hint;
+    }
+
+    /** Creates a permanent failure. */
+    public static CommandException failed(String message, String hint) {
+        return new CommandException(ExitCode.FAILED, message, hint);
+    }
+
+    /** Creates an error for wrong usage, whose hint is the help of the command. */
+    public static CommandException usage(String message) {
+        return usage(message, "");
+    }
+
+    public static CommandException usage(String message, String hint) {
+        return new CommandException(ExitCode.USAGE, message, hint);
+    }
+
+    public static CommandException notFound(String message, String hint) {
+        return new CommandException(ExitCode.NOT_FOUND, "NotFound: " + message, hint);
+    }
+
+    /** Ends a command without a message, because its output already shows what is wrong. */
+    public static CommandException silent(int exitCode) {
+        return new CommandException(exitCode, "", "");
+    }
+
+    /** Rejects an argument that is not between 1 and a maximum. */
+    public static void requireRange(String name, int value, int max) throws CommandException {
+        if (value < 1 || value > max) {
+            throw usage(
+                    "%s must be an integer from 1 to %d, not \"%d\"".formatted(name, max, value));
+        }
+    }
+
+    /** Sets the cause, which {@code --debug} prints. */
+    public CommandException causedBy(Throwable cause) {
+        initCause(cause);
+        return this;
+    }
+
+    public int exitCode() {
+        return exitCode;
+    }
+
+    public String hint() {
+        return hint;
+    }
+}

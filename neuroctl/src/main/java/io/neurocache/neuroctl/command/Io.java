@@ -1,0 +1,169 @@
+package io.neurocache.neuroctl.command;
+
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.Reply;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The environment of a command.
+ *
+ * @param in stdin
+ * @param out stdout, for data only
+ * @param err stderr, for messages
+ * @param terminals which of the three are terminals
+ * @param settings the global options and where they come from
+ */
+public record Io(
+        InputStream in,
+        Output out,
+        PrintStream err,
+        Terminals terminals,
+        Settings settings,
+        ClientConfig config,
+        RaftClient client) {
+    private static final String HOME_AND_CLEAR = "\u001b[H\u001b[2J";
+
+    /** Which streams are terminals. A JVM cannot tell, so its launcher does. */
+    public record Terminals(boolean in, boolean out, boolean err) {
+        public static final Terminals NONE = new Terminals(false, false, false);
+
+        /** Parses the file descriptors that are terminals, such as "02". */
+        public static Terminals of(String numbers) {
+            return new Terminals(
+                    numbers.contains("0"), numbers.contains("1"), numbers.contains("2"));
+        }
+    }
+
+    public Format format() {
+        return settings.format();
+    }
+
+    /** Prints a message to stderr, unless {@code --quiet} is given. */
+    public void info(String message) throws IOException {
+        if (!settings.quiet()) {
+            out.flush(); // On a terminal, the message belongs after the data.
+            err.println(message);
+        }
+    }
+
+    /**
+     * Opens what an argument stands for: stdin ({@code -}), a file ({@code @FILE}) or its own text.
+     */
+    public InputStream content(String argument) throws CommandException {
+        if (argument.equals("-")) {
+            return in;
+        }
+        if (!argument.startsWith("@")) {
+            return new ByteArrayInputStream(argument.getBytes(StandardCharsets.UTF_8));
+        }
+        try {
+            return Files.newInputStream(Path.of(argument.substring(1)));
+        } catch (IOException e) {
+            throw CommandException.failed(
+                    "cannot read the file (" + e.getMessage() + ")",
+                    "a value that starts with @ names a file; pass it on stdin with - instead");
+        }
+    }
+
+    /** Shows what was printed, waits, and clears the terminal for the next refresh. */
+    public void nextScreen(int seconds) throws IOException {
+        pause(seconds);
+        if (terminals.out()) {
+            out.text(HOME_AND_CLEAR);
+        }
+    }
+
+    /** Shows what was printed, and waits. */
+    public void pause(int seconds) throws IOException {
+        out.flush();
+        try {
+            Thread.sleep(seconds * 1000L);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new ClosedByInterruptException();
+        }
+    }
+
+    /** Prints a record or a map: as JSON if that is the format, else as YAML. */
+    public void object(Object object) throws IOException {
+        out.text(format() == Format.JSON ? Json.line(object) + "\n" : Json.yaml(object));
+    }
+
+    /** Prints the outcome of a change: an object in JSON and YAML, else a message to stderr. */
+    public void result(Object object, String message) throws IOException {
+        if (format().isObject()) {
+            object(object);
+        } else {
+            info(message);
+        }
+    }
+
+    /** Prints data: an object in JSON and YAML, else lines. */
+    public void data(Object object, List<String> lines) throws IOException {
+        if (format().isObject()) {
+            object(object);
+        } else {
+            out.lines(lines);
+        }
+    }
+
+    /**
+     * Prints a list: as an object with one field, as a table, or as the table's first column.
+     *
+     * @param name of the field
+     */
+    public <T> void list(String name, List<T> items, List<String> header, Function<T, List<?>> row)
+            throws IOException {
+        switch (format()) {
+            case JSON, YAML -> object(Map.of(name, items));
+            case NAME ->
+                    out.lines(items.stream().map(row).map(cells -> "" + cells.getFirst()).toList());
+            case TABLE, RAW -> out.table(header, items, row);
+        }
+    }
+
+    /** Returns the HTTP addresses of all members that have one. */
+    public List<String> edges() throws IOException {
+        return client.members().stream()
+                .map(Reply.Member::edge)
+                .filter(edge -> !edge.isEmpty())
+                .toList();
+    }
+
+    /**
+     * Asks for confirmation of a destructive command. {@code --yes} skips it.
+     *
+     * @param what the effect, such as "member n3 would be removed from the cluster"
+     * @throws CommandException unless confirmed
+     */
+    public void confirm(String what) throws IOException {
+        if (settings.yes()) {
+            return;
+        }
+        String hint = "use --yes to skip the confirmation";
+        if (!terminals.in()) {
+            throw CommandException.usage(
+                    what + "; cannot ask for confirmation without a terminal", hint);
+        }
+        err.print(what + ". Continue? [y/N] ");
+        err.flush();
+        String reply =
+                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        if (reply == null || !reply.strip().equalsIgnoreCase("y")) {
+            throw CommandException.usage("not confirmed, nothing was changed", hint);
+        }
+    }
+}

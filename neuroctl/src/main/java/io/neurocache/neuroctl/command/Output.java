@@ -1,0 +1,135 @@
+package io.neurocache.neuroctl.command;
+
+import io.neurocache.raft.ByteString;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+
+/** Stdout, for data. Unlike {@link System#out}, it reports errors. */
+public final class Output {
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private final OutputStream stream;
+
+    public Output(OutputStream stream) {
+        this.stream = new BufferedOutputStream(stream);
+    }
+
+    /** Writes bytes unchanged. */
+    public void bytes(ByteString byteString) throws OutputException {
+        try {
+            stream.write(byteString.array());
+        } catch (IOException e) {
+            throw new OutputException(e);
+        }
+    }
+
+    /** Copies a stream to its end. */
+    public void bytes(InputStream from) throws IOException {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        for (int n = from.read(chunk); n >= 0; n = from.read(chunk)) {
+            try {
+                stream.write(chunk, 0, n);
+            } catch (IOException e) {
+                throw new OutputException(e);
+            }
+        }
+    }
+
+    /** Writes text. */
+    public void text(String text) throws OutputException {
+        bytes(ByteString.utf8(text));
+    }
+
+    /** Writes text and a line break. */
+    public void line(String text) throws OutputException {
+        text(text + "\n");
+    }
+
+    /** Writes lines. */
+    public void lines(List<String> lines) throws OutputException {
+        for (String line : lines) {
+            line(line);
+        }
+    }
+
+    public void flush() throws OutputException {
+        try {
+            stream.flush();
+        } catch (IOException e) {
+            throw new OutputException(e);
+        }
+    }
+
+    /** Writes a table with aligned columns; the first row is the header. */
+    public void table(List<? extends List<?>> rows) throws OutputException {
+        List<Integer> widths = new ArrayList<>();
+        for (List<?> row : rows) {
+            for (int i = 0; i < row.size(); i++) {
+                if (i == widths.size()) {
+                    widths.add(0);
+                }
+                widths.set(i, Math.max(widths.get(i), row.get(i).toString().length()));
+            }
+        }
+        for (List<?> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int i = 0; i < row.size(); i++) {
+                String cell = row.get(i).toString();
+                line.append(cell).append(" ".repeat(widths.get(i) - cell.length() + 2));
+            }
+            line(line.toString().stripTrailing());
+        }
+    }
+
+    /** Writes a table with one row for each item. */
+    public <T> void table(List<String> header, List<T> items, Function<T, List<?>> row)
+            throws OutputException {
+        List<List<?>> rows = new ArrayList<>(List.of(header));
+        items.forEach(item -> rows.add(row.apply(item)));
+        table(rows);
+    }
+
+    /** Formats a number for a table; a dash for NaN. */
+    public static String number(String pattern, double number) {
+        return Double.isNaN(number) ? "-" : String.format(Locale.ROOT, pattern, number);
+    }
+
+    /** Returns a value as text for people, with control characters escaped. */
+    public static String printable(ByteString value) {
+        String text = new String(value.array(), StandardCharsets.UTF_8);
+        if (!ByteString.utf8(text).equals(value)) {
+            return "(" + value.length() + " bytes of binary data)";
+        }
+        StringBuilder shown = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (Character.isISOControl(c)) {
+                shown.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
+            } else {
+                shown.append(c);
+            }
+        }
+        return shown.toString();
+    }
+
+    /** An error while writing to stdout. */
+    public static final class OutputException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        OutputException(IOException cause) {
+            super("cannot write to stdout: " + cause.getMessage(), cause);
+        }
+
+        /** Returns whether the reader closed the pipe, which is not an error. */
+        public boolean isBrokenPipe() {
+            return String.valueOf(getMessage()).contains("Broken pipe");
+        }
+    }
+}

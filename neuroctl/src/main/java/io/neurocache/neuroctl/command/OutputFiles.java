@@ -1,0 +1,112 @@
+package io.neurocache.neuroctl.command;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes files atomically where the file system allows it.
+ *
+ * <p>New content goes to a temporary file in the same directory, which then replaces the target. An
+ * existing file keeps its mode, and a symbolic link keeps pointing to its file. Targets that a
+ * rename would break are written in place: devices, pipes, files with several hard links, and files
+ * of another user or group.
+ */
+public final class OutputFiles {
+    private OutputFiles() {}
+
+    /** Returns a mode for new files, such as "rw-------". */
+    public static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
+
+    /** Writes the content of a file. */
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /**
+     * Writes a file.
+     *
+     * @param mode of a new file; by default the umask decides
+     */
+    public static void write(Path file, Content content, FileAttribute<?>... mode)
+            throws IOException {
+        try {
+            if (Files.exists(file) && !Files.isRegularFile(file)) {
+                fill(file, content, StandardOpenOption.WRITE);
+            } else {
+                replace(target(file), content, mode);
+            }
+        } catch (FileSystemException e) {
+            throw CommandException.failed(
+                    "cannot write the file (" + e.getMessage() + ")",
+                    "check that the directory exists and is writable");
+        }
+    }
+
+    private static Path target(Path file) throws IOException {
+        if (Files.exists(file)) {
+            return file.toRealPath();
+        }
+        return Files.isSymbolicLink(file)
+                ? file.resolveSibling(Files.readSymbolicLink(file))
+                : file;
+    }
+
+    private static void replace(Path file, Content content, FileAttribute<?>... newMode)
+            throws IOException {
+        String name = ".neuroctl-" + ProcessHandle.current().pid() + ".part";
+        Path temporary = file.resolveSibling(name);
+        try {
+            Files.createFile(temporary, newMode);
+            fill(temporary, content, StandardOpenOption.WRITE);
+            @Nullable Set<PosixFilePermission> mode = modeToKeep(file, temporary);
+            if (Files.exists(file) && mode == null) {
+                fill(
+                        file,
+                        out -> Files.copy(temporary, out),
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.TRUNCATE_EXISTING);
+                return;
+            }
+            if (mode != null) {
+                Files.setPosixFilePermissions(temporary, mode);
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /** Returns the mode of the file to replace, or null if it must be written in place. */
+    private static @Nullable Set<PosixFilePermission> modeToKeep(Path file, Path temporary)
+            throws IOException {
+        if (!Files.exists(file) || (int) Files.getAttribute(file, "unix:nlink") > 1) {
+            return null;
+        }
+        PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+        PosixFileAttributes own = Files.readAttributes(temporary, PosixFileAttributes.class);
+        boolean hasSameOwner = old.owner().equals(own.owner()) && old.group().equals(own.group());
+        return hasSameOwner ? old.permissions() : null;
+    }
+
+    private static void fill(Path file, Content content, StandardOpenOption... options)
+            throws IOException {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file, options))) {
+            content.writeTo(out);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.neurocache.neuroctl.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.ExitCode;
+import io.neurocache.neuroctl.command.Io;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** The origins.yaml that all nodes of the cluster use, at {@code /admin/config} of any node. */
+record ClusterOrigins(EdgeClient edge, Io io) {
+    static final String PATH = "/admin/config";
+
+    /** A version of the file. Its number is 0 if none has been applied. */
+    record Version(@JsonProperty("version") long number, String text) {}
+
+    /** Returns a version, or the current one for an empty number. */
+    Version get(String number) throws IOException {
+        EdgeClient.Response response =
+                edge.get(number.isEmpty() ? PATH : EdgeClient.query(PATH, "version", number));
+        if (response.status() == 404 && number.isEmpty()) {
+            return new Version(0, "");
+        }
+        String tag = response.require(200).field("ETag", "").replace("\"", "");
+        return new Version(Long.parseLong(tag), response.text());
+    }
+
+    /**
+     * Checks a file on a node and prints what it changes.
+     *
+     * @param isDryRun false to also activate it
+     */
+    void submit(Path file, boolean isDryRun) throws IOException {
+        String text;
+        try {
+            text = Files.readString(file);
+        } catch (CharacterCodingException e) {
+            throw CommandException.usage(file + " is not valid UTF-8", "save it as UTF-8");
+        }
+        Version current = get("");
+        put(text, current, "?dry-run=true");
+        for (String line : LineDiff.between(current.text(), text)) {
+            io.info(line);
+        }
+        if (isDryRun) {
+            io.info("the file is valid; nothing was changed");
+        } else {
+            activate(text, current);
+        }
+    }
+
+    /** Replaces a version on all nodes, and prints what each did. Fails if one cannot use it. */
+    void activate(String text, Version base) throws IOException {
+        AdminReply.ConfigApplied applied =
+                AdminJson.read(put(text, base, ""), AdminReply.ConfigApplied.class);
+        if (io.format().isObject()) {
+            io.object(applied);
+        } else {
+            io.info("version " + applied.version() + " is active");
+            for (AdminReply.ConfigOutcome node : applied.nodes()) {
+                io.out()
+                        .line(
+                                "n"
+                                        + node.node()
+                                        + ": "
+                                        + (node.problem().isEmpty() ? "ok" : node.problem()));
+            }
+        }
+        if (applied.nodes().stream().anyMatch(node -> !node.problem().isEmpty())) {
+            throw CommandException.silent(ExitCode.FAILED);
+        }
+    }
+
+    private String put(String text, Version base, String query) throws IOException {
+        Map<String, String> fields = Map.of("If-Match", "\"" + base.number() + "\"");
+        EdgeClient.Response response =
+                edge.put(PATH + query, fields, new ByteArrayInputStream(text.getBytes(UTF_8)));
+        if (response.status() == 400) {
+            throw CommandException.failed(response.text().strip(), "no node was changed");
+        }
+        return response.require(200).text();
+    }
+}

@@ -1,0 +1,48 @@
+package io.neurocache.neuroctl.context;
+
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Settings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "context view",
+        header = "Show neuroctl's active settings, and with --origin where each comes from.",
+        footer = {"neuroctl context view", "neuroctl context view --origin"})
+@Action.Offline
+public final class ContextViewCommand implements Action {
+    @Option(
+            names = "--origin",
+            description = "Show the flag, variable or context that set each value.")
+    boolean hasOrigin;
+
+    @Override
+    public void run(Io io) throws IOException {
+        Map<String, String> fields = new LinkedHashMap<>();
+        List<List<?>> rows = new ArrayList<>();
+        rows.add(List.of("KEY", "VALUE", hasOrigin ? "ORIGIN" : ""));
+        for (Settings.Key key : Settings.Key.values()) {
+            Settings.Value value = io.settings().value(key);
+            rows.add(
+                    List.of(
+                            key.text(),
+                            value.text().isEmpty() ? "-" : value.text(),
+                            hasOrigin ? value.origin() : ""));
+            fields.put(key.text(), value.text());
+            if (hasOrigin) {
+                fields.put(key.text() + "-origin", value.origin());
+            }
+        }
+        if (io.format().isObject()) {
+            io.object(fields);
+        } else {
+            io.out().table(rows);
+        }
+    }
+}

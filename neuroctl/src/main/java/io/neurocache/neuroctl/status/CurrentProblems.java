@@ -1,0 +1,110 @@
+package io.neurocache.neuroctl.status;
+
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.neuroctl.status.EdgeMetrics.Problem;
+import io.neurocache.neuroctl.status.Health.Node;
+import io.neurocache.raft.HardState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the problems that nodes report with the statuses of all members. A node keeps reporting
+ * a problem for ten seconds after its end, and following its hint then could destroy data.
+ */
+final class CurrentProblems {
+    /** The problems that describe the Raft state of the reporting node without naming it. */
+    private static final Set<String> OWN =
+            Set.of("no-leader", "lease-lost", "lost-disk", "repairing", "only-member");
+
+    private CurrentProblems() {}
+
+    /** Returns the problems that no status contradicts; once if several nodes report them. */
+    static List<Problem> of(Health health) {
+        Map<String, Problem> distinct = new LinkedHashMap<>();
+        for (Node node : health.nodes()) {
+            for (Problem problem : node.edge().problems()) {
+                if (isCurrent(problem, node, health)) {
+                    Problem shown = reword(problem, node, health);
+                    distinct.putIfAbsent(
+                            OWN.contains(shown.id()) ? shown.message() : shown.id(), shown);
+                }
+            }
+        }
+        return List.copyOf(distinct.values());
+    }
+
+    private static boolean isCurrent(Problem problem, Node reporter, Health health) {
+        if (health.isSplit()) {
+            // The summary names the cause. Each side would blame the other.
+            return !OWN.contains(problem.id()) && subject(problem, health).isEmpty();
+        }
+        return switch (kind(problem)) {
+            case "lost-disk" -> reporter.hasRole(NodeStatus.LOST_DISK);
+            case "repairing" -> reporter.hasRole(NodeStatus.REPAIRING);
+            case "only-member" ->
+                    health.nodes().stream()
+                            .allMatch(node -> node.equals(reporter) || health.isOutside(node));
+            case "no-leader" ->
+                    health.leader().isEmpty()
+                            && !reporter.hasRole(NodeStatus.LOST_DISK)
+                            && reporter.status()
+                                    .filter(s -> s.leader() != HardState.NONE)
+                                    .isEmpty();
+            case "node-down" ->
+                    !reporter.hasRole(NodeStatus.LOST_DISK)
+                            && !health.isOutside(reporter)
+                            && subject(problem, health)
+                                    .filter(node -> !node.lacksData())
+                                    .isPresent();
+            case "node-rejected" ->
+                    subject(problem, health)
+                            .filter(node -> !node.lacksData())
+                            .filter(node -> !health.areMembersHealthy())
+                            .isPresent();
+            case "replica-lagging" ->
+                    subject(problem, health).filter(health::isLagging).isPresent();
+            default -> true;
+        };
+    }
+
+    private static Problem reword(Problem problem, Node reporter, Health health) {
+        if (OWN.contains(problem.id())) {
+            String names =
+                    health.nodes().stream()
+                            .filter(node -> node.edge().problems().contains(problem))
+                            .filter(node -> isCurrent(problem, node, health))
+                            .map(Node::name)
+                            .collect(Collectors.joining(", "));
+            return new Problem(
+                    problem.id(),
+                    problem.severity(),
+                    names + ": " + problem.message(),
+                    problem.hint());
+        }
+        Optional<Node> running = subject(problem, health).filter(node -> node.status().isPresent());
+        if (kind(problem).equals("node-down") && running.isPresent()) {
+            // Either it has just come back, or the network between the two is broken.
+            return new Problem(
+                    problem.id(),
+                    "warning",
+                    "%s is running, but %s recently could not reach it."
+                            .formatted(running.get().name(), reporter.name()),
+                    "If this lasts, check the network between them.");
+        }
+        return problem;
+    }
+
+    private static String kind(Problem problem) {
+        return problem.id().split(":", 2)[0];
+    }
+
+    private static Optional<Node> subject(Problem problem, Health health) {
+        return health.nodes().stream()
+                .filter(node -> problem.id().endsWith(":" + node.name()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,288 @@
+package io.neurocache.neuroctl.status;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.ExitCode;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Json;
+import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "doctor",
+        header = "Check ports, clocks, disks, memory, certificates and versions of all nodes.",
+        customSynopsis = "[--bundle FILE [--profile]]",
+        footer = {
+            "neuroctl doctor",
+            "neuroctl doctor --bundle support.zip",
+            "neuroctl doctor --bundle support.zip --profile",
+            "neuroctl doctor --json"
+        })
+public final class DoctorCommand implements Action {
+    private static final int UDP_TIMEOUT_MILLIS = 1000;
+    private static final int QUIC_BYTES = 1200;
+    private static final double MAX_SKEW_MILLIS = 1000;
+    private static final double MIN_FILES = 25_000;
+    private static final double MIN_DISK_BYTES = 1L << 30;
+    private static final double MIN_MEMORY_BYTES = 128 << 20;
+    private static final double MIN_CERTIFICATE_SECONDS = 3 * 86_400;
+
+    @Option(
+            names = "--bundle",
+            paramLabel = "FILE",
+            description =
+                    "Write metrics, logs and more to a zip file for support, without secrets.")
+    @Nullable Path bundle;
+
+    @Option(
+            names = "--profile",
+            description = "Add what each node does for 10 seconds, for JDK Mission Control.")
+    boolean hasProfiles;
+
+    private final List<Check> checks = new ArrayList<>();
+
+    private enum Result {
+        OK,
+        WARN,
+        FAIL;
+
+        @JsonValue
+        String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The result of one check.
+     *
+     * @param subject the node, such as n1
+     * @param hint what to do about it; empty if it is fine
+     */
+    private record Check(String subject, String check, Result result, String detail, String hint) {}
+
+    @Override
+    public void run(Io io) throws IOException {
+        if (hasProfiles && bundle == null) {
+            throw CommandException.usage("--profile needs --bundle FILE");
+        }
+        List<Reply.Member> members = io.client().members();
+        Health health = Health.query(io);
+        cluster(health);
+        for (Reply.Member member : members) {
+            node(member, health, io);
+        }
+        String report = report();
+        io.data(Map.of("checks", checks), report.lines().toList());
+        if (bundle != null) {
+            new SupportBundle(members, hasProfiles, io).write(bundle, report);
+        }
+        if (checks.stream().anyMatch(each -> each.result() == Result.FAIL)) {
+            throw CommandException.silent(ExitCode.UNHEALTHY);
+        }
+    }
+
+    private String report() {
+        StringBuilder text = new StringBuilder();
+        for (Check check : checks) {
+            text.append(
+                    "%-5s %-8s %-14s %s%n"
+                            .formatted(
+                                    check.result().text(),
+                                    check.subject(),
+                                    check.check(),
+                                    check.detail()));
+            if (check.result() != Result.OK) {
+                text.append("      hint: ").append(check.hint()).append('\n');
+            }
+        }
+        return text.toString();
+    }
+
+    private void add(String subject, String name, boolean isOk, String detail, String hint) {
+        add(subject, name, isOk ? Result.OK : Result.WARN, detail, isOk ? "" : hint);
+    }
+
+    private void add(String subject, String name, Result result, String detail, String hint) {
+        checks.add(new Check(subject, name, result, detail, hint));
+    }
+
+    private void cluster(Health health) {
+        Result result = health.areMembersHealthy() ? Result.OK : Result.FAIL;
+        add("cluster", "members", result, health.summary(), "neuroctl status shows the members");
+        for (EdgeMetrics.Problem problem : health.problems()) {
+            Result severity = problem.isError() ? Result.FAIL : Result.WARN;
+            add("cluster", "problem", severity, problem.message(), problem.hint());
+        }
+        Set<String> versions = new TreeSet<>();
+        health.nodes()
+                .forEach(node -> node.status().map(NodeStatus::version).ifPresent(versions::add));
+        add(
+                "cluster",
+                "versions",
+                versions.size() < 2,
+                String.join(", ", versions),
+                "upgrade the nodes with the older version");
+    }
+
+    // ---- One node.
+
+    private void node(Reply.Member member, Health health, Io io) throws IOException {
+        String name = "n" + member.id();
+        Optional<Health.Node> raft =
+                health.nodes().stream().filter(node -> node.name().equals(name)).findFirst();
+        boolean isUp = raft.isPresent() && raft.get().status().isPresent();
+        add(
+                name,
+                "raft port",
+                isUp ? Result.OK : Result.FAIL,
+                member.raft() + (isUp ? "" : ": " + raft.map(Health.Node::error).orElse("unknown")),
+                "start neurod there, and open the TCP port in its firewall");
+        if (!member.edge().isEmpty()) {
+            edge(name, new EdgeClient(member.edge(), io));
+        }
+        configuration(member.id(), io);
+    }
+
+    private void edge(String name, EdgeClient edge) throws IOException {
+        String address = edge.address();
+        try {
+            JsonNode health = Json.parse(edge.get("/health").text());
+            boolean isOk = health.path("status").asText().equals("ok");
+            String reason = isOk ? "" : ": " + health.path("reason").asText();
+            add(
+                    name,
+                    "http port",
+                    isOk,
+                    address + reason,
+                    "neuroctl logs --level warn may say more");
+        } catch (CommandException e) {
+            String hint = "start neurod there, and open the TCP port in its firewall";
+            add(name, "http port", Result.FAIL, String.valueOf(e.getMessage()), hint);
+            return;
+        }
+        add(
+                name,
+                "udp port",
+                speaksQuic(Endpoint.parse(address)),
+                address,
+                "open the UDP port in the firewall; without it, browsers and edges do without"
+                        + " HTTP/3");
+        try {
+            host(name, edge);
+        } catch (CommandException e) {
+            add(name, "host", Result.WARN, String.valueOf(e.getMessage()), e.hint());
+        }
+    }
+
+    private void host(String name, EdgeClient edge) throws IOException {
+        long before = System.currentTimeMillis();
+        AdminReply.Host host = edge.json("/admin/host", AdminReply.Host.class);
+        long after = System.currentTimeMillis();
+        double skew = host.timeMs() - (before + after) / 2.0;
+        // The time of the request could account for half of its duration.
+        boolean isInTime = Math.abs(skew) - (after - before) / 2.0 < MAX_SKEW_MILLIS;
+        String offset = "%+.0f ms from here".formatted(skew);
+        add(name, "clock", isInTime, offset, "synchronize the clocks, for example with chrony");
+
+        Long files = host.maxFiles();
+        if (files != null) {
+            add(
+                    name,
+                    "open files",
+                    files >= MIN_FILES,
+                    files.toString(),
+                    "set LimitNOFILE=65536 in the systemd unit, or ulimit -n");
+        }
+        freeBytes(
+                name,
+                "free disk",
+                host.diskFreeBytes(),
+                MIN_DISK_BYTES,
+                "free some space: a node cannot write its log to a full disk");
+        freeBytes(
+                name,
+                "free memory",
+                host.memoryAvailableBytes(),
+                MIN_MEMORY_BYTES,
+                "use a smaller --slab-size: hits that are not in memory wait for the disk");
+        for (Map.Entry<String, JsonNode> site :
+                edge.metrics().at("/tls/certificate_left_s").properties()) {
+            double seconds = site.getValue().asDouble();
+            add(
+                    name,
+                    "certificate",
+                    seconds > MIN_CERTIFICATE_SECONDS,
+                    "%s: %.0f days left".formatted(site.getKey(), seconds / 86_400),
+                    "renew the certificate; neuroctl logs --level warn says why a node did not");
+        }
+    }
+
+    private void freeBytes(
+            String node, String name, @Nullable Long bytes, double min, String hint) {
+        if (bytes != null) {
+            add(node, name, bytes >= min, (bytes >> 20) + " MiB", hint);
+        }
+    }
+
+    /** Shows what the node reported about the latest origins.yaml of the cluster. */
+    private void configuration(int id, Io io) throws IOException {
+        ByteString key = ByteString.utf8("neurocache/config/nodes/" + id);
+        Optional<Reply.Found> found = io.client().get(key, Consistency.STALE);
+        if (found.isPresent()) {
+            String text = new String(found.get().value().array(), StandardCharsets.UTF_8);
+            String[] report = text.split(" ", 2);
+            String problem = report.length < 2 ? "" : report[1];
+            add(
+                    "n" + id,
+                    "configuration",
+                    problem.isEmpty(),
+                    "version " + report[0] + (problem.isEmpty() ? "" : ": " + problem),
+                    "neuroctl config apply replaces it on all nodes");
+        }
+    }
+
+    /**
+     * Returns whether a UDP port speaks QUIC. To a packet of an unknown version, a server responds
+     * with those it supports (RFC 9000 §6).
+     */
+    private static boolean speaksQuic(Endpoint edge) throws IOException {
+        byte[] packet = new byte[QUIC_BYTES];
+        packet[0] = (byte) 0xc0; // long header
+        packet[1] = packet[2] = packet[3] = packet[4] = 0x1a; // a version that is reserved for this
+        packet[5] = 8; // the length of the destination's connection id, which may be zeros
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.setSoTimeout(UDP_TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(edge.host(), edge.port()));
+            socket.send(new DatagramPacket(packet, packet.length));
+            socket.receive(new DatagramPacket(new byte[QUIC_BYTES], QUIC_BYTES));
+            return true;
+        } catch (SocketTimeoutException | PortUnreachableException _) {
+            return false;
+        }
+    }
+}

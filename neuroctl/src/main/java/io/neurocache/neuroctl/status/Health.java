@@ -1,0 +1,405 @@
+package io.neurocache.neuroctl.status;
+
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
+import io.neurocache.raft.HardState;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The state of the cluster, as reported by each member.
+ *
+ * @param behind names of the members that respond but lag behind the leader
+ */
+record Health(List<Node> nodes, List<String> behind) {
+    /** How long a member may take to apply what the leader had committed at the first look. */
+    private static final long CATCH_UP_NANOS = 1_000_000_000L;
+
+    private static final long POLL_MILLIS = 100;
+
+    /**
+     * A member with its status, or with the error if it could not be reached.
+     *
+     * @param votes whether the member counts toward a quorum
+     */
+    record Node(
+            String name,
+            String address,
+            boolean votes,
+            Optional<NodeStatus> status,
+            EdgeMetrics edge,
+            String error) {
+        List<String> row(long commit, EdgeMetrics earlier) {
+            if (status.isEmpty()) {
+                return List.of(name, address, "unreachable: " + error);
+            }
+            NodeStatus s = status.get();
+            return List.of(
+                    name(s),
+                    address,
+                    s.role(),
+                    String.valueOf(s.term()),
+                    String.valueOf(s.commit()),
+                    String.valueOf(s.applied()),
+                    String.valueOf(Math.max(0, commit - s.applied())),
+                    Output.number("%.1f%%", 100 * edge.hitRatio()),
+                    Output.number("%.1f", edge.requestsSince(earlier)),
+                    Output.number("%.1f%%", 100 * edge.usedRatio()),
+                    s.uptimeSeconds() + "s",
+                    s.version());
+        }
+
+        /**
+         * Returns whether the member has no leader or has not applied what the leader committed.
+         */
+        boolean isBehind(NodeStatus leader) {
+            return status.isPresent()
+                    && (status.get().leader() == HardState.NONE
+                            || status.get().applied() < leader.commit());
+        }
+
+        /** Returns the ID of the cluster whose data it has; 0 if that is unknown. */
+        long clusterId() {
+            return status.map(NodeStatus::clusterId).orElse(0L);
+        }
+
+        boolean hasRole(String role) {
+            return status.isPresent() && status.get().role().equals(role);
+        }
+
+        /** Returns whether the member runs, but has lost all or some of its Raft data. */
+        boolean lacksData() {
+            return hasRole(NodeStatus.LOST_DISK) || hasRole(NodeStatus.REPAIRING);
+        }
+
+        private static String name(NodeStatus status) {
+            return "n" + status.node();
+        }
+
+        /** Returns the node as {@code --json} prints it. */
+        Record json(EdgeMetrics earlier) {
+            record Down(String addr, String node, String error) {}
+            record Up(
+                    String addr,
+                    String node,
+                    String role,
+                    long term,
+                    long leader,
+                    long commit,
+                    long applied,
+                    long last,
+                    long snapshot,
+                    long keys,
+                    long sessions,
+                    long uptimeS,
+                    String version,
+                    double hitRatio,
+                    double requestsPerS,
+                    double slabUsed) {}
+            if (status.isEmpty()) {
+                return new Down(address, name, error);
+            }
+            NodeStatus s = status.get();
+            return new Up(
+                    address,
+                    name(s),
+                    s.role(),
+                    s.term(),
+                    s.leader(),
+                    s.commit(),
+                    s.applied(),
+                    s.last(),
+                    s.snapshot(),
+                    s.keys(),
+                    s.sessions(),
+                    s.uptimeSeconds(),
+                    s.version(),
+                    edge.hitRatio(),
+                    edge.requestsSince(earlier),
+                    edge.usedRatio());
+        }
+    }
+
+    Health {
+        nodes = List.copyOf(nodes);
+        behind = List.copyOf(behind);
+    }
+
+    /** Creates a report in which no member lags. */
+    Health(List<Node> nodes) {
+        this(nodes, List.of());
+    }
+
+    /**
+     * Queries all members concurrently, or the configured endpoints if the list of members is not
+     * available. An endpoint that is not a member is included if it has another cluster's data.
+     */
+    static Health query(Io io) throws IOException {
+        List<Reply.Member> members = members(io);
+        Set<String> addresses =
+                members.stream().map(Reply.Member::raft).collect(Collectors.toSet());
+        List<Future<Node>> ofMembers = new ArrayList<>();
+        List<Future<Node>> ofOthers = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Reply.Member member : members) {
+                ofMembers.add(threads.submit(() -> query(member, io)));
+            }
+            for (Endpoint endpoint : io.config().endpoints()) {
+                if (!addresses.contains(endpoint.toString())) {
+                    ofOthers.add(threads.submit(() -> query(endpoint, io)));
+                }
+            }
+        }
+        List<Node> nodes = results(ofMembers);
+        Set<Long> clusters = nodes.stream().map(Node::clusterId).collect(Collectors.toSet());
+        for (Node other : results(ofOthers)) {
+            boolean isForeign = other.clusterId() != 0 && !clusters.contains(other.clusterId());
+            if (members.isEmpty() || isForeign) {
+                nodes.add(other);
+            }
+        }
+        Health health = new Health(nodes);
+        Optional<NodeStatus> leader = health.leader();
+        return leader.isEmpty() ? health : new Health(nodes, behind(nodes, leader.get(), io));
+    }
+
+    /** Returns the members; none if no endpoint responds or knows all their addresses. */
+    private static List<Reply.Member> members(Io io) throws IOException {
+        try {
+            List<Reply.Member> members = io.client().members();
+            return members.stream().anyMatch(each -> each.raft().isEmpty()) ? List.of() : members;
+        } catch (RaftClientException e) {
+            if (e.reason() != RaftClientException.Reason.UNREACHABLE) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    private static List<Node> results(List<Future<Node>> queries) throws IOException {
+        List<Node> nodes = new ArrayList<>();
+        for (Future<Node> one : queries) {
+            try {
+                nodes.add(one.get());
+            } catch (ExecutionException e) {
+                throw new IOException("cannot query the members", e);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new ClosedByInterruptException();
+            }
+        }
+        return nodes;
+    }
+
+    /** Polls the members that lag until they catch up or the time is over; returns the rest. */
+    private static List<String> behind(List<Node> nodes, NodeStatus leader, Io io)
+            throws IOException {
+        long end = System.nanoTime() + CATCH_UP_NANOS;
+        List<Node> behind = nodes.stream().filter(node -> node.isBehind(leader)).toList();
+        while (!behind.isEmpty() && System.nanoTime() - end < 0) {
+            try {
+                Thread.sleep(POLL_MILLIS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new ClosedByInterruptException();
+            }
+            List<Node> still = new ArrayList<>();
+            for (Node node : behind) {
+                Node current = query(node.name(), node.address(), node.votes(), "", io);
+                if (current.isBehind(leader)) {
+                    still.add(current);
+                }
+            }
+            behind = still;
+        }
+        return behind.stream().map(Node::name).toList();
+    }
+
+    private static Node query(Endpoint endpoint, Io io) throws IOException {
+        Node node = query("-", endpoint.toString(), true, "", io);
+        String name = node.status().map(status -> Node.name(status)).orElse(node.name());
+        return new Node(name, node.address(), true, node.status(), node.edge(), node.error());
+    }
+
+    private static Node query(Reply.Member member, Io io) throws IOException {
+        boolean votes = member.kind() == Reply.MemberKind.VOTER;
+        return query("n" + member.id(), member.raft(), votes, member.edge(), io);
+    }
+
+    private static Node query(String name, String address, boolean votes, String edge, Io io)
+            throws IOException {
+        ClientConfig config =
+                new ClientConfig(
+                        List.of(Endpoint.parse(address)),
+                        io.config().timeout(),
+                        io.config().security());
+        try (RaftClient client = new RaftClient(config)) {
+            NodeStatus status = client.status();
+            EdgeMetrics metrics = EdgeMetrics.fetch(edge, io);
+            return new Node(name, address, votes, Optional.of(status), metrics, "");
+        } catch (RaftClientException e) {
+            return new Node(
+                    name, address, votes, Optional.empty(), EdgeMetrics.NONE, e.getMessage());
+        }
+    }
+
+    /** Returns the metrics of the member with this Raft address. */
+    EdgeMetrics edgeOf(String address) {
+        return nodes.stream()
+                .filter(node -> node.address().equals(address))
+                .map(Node::edge)
+                .findFirst()
+                .orElse(EdgeMetrics.NONE);
+    }
+
+    long reachable() {
+        return nodes.stream().filter(node -> node.status().isPresent()).count();
+    }
+
+    long commit() {
+        return nodes.stream()
+                .flatMap(node -> node.status().stream())
+                .mapToLong(NodeStatus::commit)
+                .max()
+                .orElse(0);
+    }
+
+    Optional<NodeStatus> leader() {
+        // A deposed leader may not know it yet: the highest term wins.
+        return nodes.stream()
+                .flatMap(node -> node.status().stream())
+                .filter(status -> status.role().equals("leader"))
+                .max(Comparator.comparingLong(NodeStatus::term));
+    }
+
+    /** Returns whether a majority of the voters responds and is not rejected. */
+    private boolean hasQuorum() {
+        List<Node> voters =
+                nodes.stream().filter(node -> node.votes() && !isOutside(node)).toList();
+        long reachable =
+                voters.stream()
+                        .filter(node -> node.status().isPresent())
+                        .filter(node -> !node.hasRole(NodeStatus.LOST_DISK))
+                        .count();
+        return reachable > voters.size() / 2;
+    }
+
+    /** Returns whether all members work and visitors get what they should. */
+    boolean isHealthy() {
+        return areMembersHealthy() && problems().stream().noneMatch(EdgeMetrics.Problem::isError);
+    }
+
+    boolean areMembersHealthy() {
+        return reachable() == nodes.size()
+                && leader().isPresent()
+                && behind.isEmpty()
+                && !isSplit()
+                && nodes.stream().noneMatch(this::isOutside);
+    }
+
+    /** Returns what the nodes report as wrong, unless their statuses contradict it. */
+    List<EdgeMetrics.Problem> problems() {
+        return CurrentProblems.of(this);
+    }
+
+    String summary() {
+        Optional<NodeStatus> current = leader();
+        if (reachable() == 0) {
+            return "No node responds";
+        }
+        if (isSplit()) {
+            return "Split: different clusters on "
+                    + String.join(" and ", clusters())
+                    + "; stop the old one, which has the lower term after a restore";
+        }
+        if (current.isEmpty()) {
+            return "No leader: writes are rejected, cached objects are still served";
+        }
+        if (nodes.size() == 1) {
+            return isHealthy() ? "Single node" : "Unhealthy: single node";
+        }
+        NodeStatus leader = current.get();
+        if (areMembersHealthy()) {
+            return "%s: %d of %d nodes, leader n%d (term %d)"
+                    .formatted(
+                            isHealthy() ? "Healthy" : "Unhealthy",
+                            reachable(),
+                            nodes.size(),
+                            leader.node(),
+                            leader.term());
+        }
+        return "Degraded: "
+                + describe(node -> node.status().isEmpty(), "unreachable")
+                + describe(node -> node.hasRole(NodeStatus.LOST_DISK), "rejected after losing data")
+                + describe(node -> node.hasRole(NodeStatus.REPAIRING), "repairing")
+                + describe(this::isOutside, "not in the cluster of n" + leader.node())
+                + describe(this::isLagging, "lagging behind the leader")
+                + (hasQuorum() ? "quorum intact" : "no quorum reachable from here");
+    }
+
+    /** Returns whether the nodes have the data of more than one cluster. */
+    boolean isSplit() {
+        return clusters().size() > 1;
+    }
+
+    /** Describes each cluster by its nodes and its term. */
+    private List<String> clusters() {
+        Map<Long, Long> terms = new LinkedHashMap<>();
+        nodes.stream()
+                .flatMap(node -> node.status().stream())
+                .filter(status -> status.clusterId() != 0)
+                .forEach(status -> terms.merge(status.clusterId(), status.term(), Math::max));
+        List<String> clusters = new ArrayList<>();
+        terms.forEach((id, term) ->
+                clusters.add(names(node -> node.clusterId() == id) + " (term " + term + ")"));
+        return clusters;
+    }
+
+    /** Returns whether a member is behind although it has its data. */
+    boolean isLagging(Node node) {
+        return behind.contains(node.name()) && !node.lacksData() && !isOutside(node);
+    }
+
+    /**
+     * Returns whether a node responds, but is not a member of the leader's cluster. It was removed,
+     * or has yet to be added.
+     */
+    boolean isOutside(Node node) {
+        if (node.status().isEmpty() || node.lacksData() || leader().isEmpty()) {
+            return false;
+        }
+        NodeStatus status = node.status().get();
+        NodeStatus leader = leader().get();
+        return status.node() != leader.node()
+                && status.leader() != leader.node()
+                && leader.peers().stream().noneMatch(peer -> peer.id() == status.node());
+    }
+
+    private String describe(Predicate<Node> filter, String state) {
+        String names = names(filter);
+        return names.isEmpty() ? "" : names + " " + state + ", ";
+    }
+
+    private String names(Predicate<Node> filter) {
+        return nodes.stream().filter(filter).map(Node::name).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,125 @@
+package io.neurocache.neuroctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.neuroctl.cache.CachePurgeCommand;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.ExitCode;
+import io.neurocache.neuroctl.command.GlobalOptions;
+import io.neurocache.neuroctl.command.Io;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+class InvocationTest {
+    @Command(name = "some-test run")
+    static final class Sample implements Action {
+        @Parameters(index = "0", paramLabel = "KEY")
+        String key = "";
+
+        @Parameters(index = "1..*", paramLabel = "VALUE")
+        List<String> values = List.of();
+
+        @Option(names = {"-w", "--watch"})
+        boolean isWatching;
+
+        @Option(
+                names = {"-n", "--count"},
+                paramLabel = "N")
+        int count;
+
+        @Option(names = "--tag", paramLabel = "T")
+        List<String> tags = List.of();
+
+        @Override
+        public void run(Io io) {}
+    }
+
+    private static <T extends Action> T parse(Class<T> type, String... words)
+            throws CommandException {
+        CommandSpec global = CommandSpec.forAnnotatedObject(new GlobalOptions());
+        return type.cast(new Invocation("", List.of(words), global).parse(type).getCommand());
+    }
+
+    @Test
+    void globalOptionsMayPrecedeAndDivideTheName() {
+        List<String> line = List.of("--endpoints", "get", "-q", "cache", "-o", "name", "ls", "a");
+        Invocation invocation = Invocation.of(line, new GlobalOptions());
+        assertEquals("cache ls", invocation.name());
+        assertEquals(List.of("--endpoints", "get", "-q", "-o", "name", "a"), invocation.rest());
+    }
+
+    @Test
+    void optionsMayBeAnywhere() throws Exception {
+        Sample sample =
+                parse(
+                        Sample.class,
+                        "--tag",
+                        "a",
+                        "key",
+                        "-wn20",
+                        "--tag=b=c",
+                        "-5",
+                        "-",
+                        "--",
+                        "-w");
+        assertEquals("key", sample.key);
+        assertEquals(List.of("-5", "-", "-w"), sample.values);
+        assertEquals(List.of("a", "b=c"), sample.tags);
+        assertEquals(20, sample.count);
+        assertTrue(sample.isWatching);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@pom.xml", "@@a", "${sys:user.home}", "\"a\"", "a,b", ""})
+    void valuesArriveUnchanged(String value) throws Exception {
+        Sample sample = parse(Sample.class, value, "--tag", value);
+        assertEquals(value, sample.key);
+        assertEquals(List.of(value), sample.tags);
+    }
+
+    @Test
+    void aHintNeverMakesACommandAffectEverything() {
+        for (String option : List.of("--url", "--al", "--yess")) {
+            CommandException e =
+                    assertThrows(
+                            CommandException.class,
+                            () -> parse(CachePurgeCommand.class, option, "x"));
+            assertEquals("unknown option \"" + option + "\"", e.getMessage());
+            assertFalse(e.hint().contains("--all") || e.hint().contains("--yes"), e::hint);
+        }
+    }
+
+    @Test
+    void aCommandOfAGroupIsNotMistakenForOneForKeys() {
+        Invocation invocation = Invocation.of(List.of("cache", "delete"), new GlobalOptions());
+        assertEquals("neuroctl help lists the commands", invocation.unknownCommand().hint());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', KEY is missing",
+        "k --count, --count needs a value: N",
+        "k --count x, '--count must be an integer, not \"x\"'",
+        "k -o xml, '--output must be table, json, yaml, raw or name, not \"xml\"'",
+        "k --watch=1, --watch takes no value",
+        "k --cuont 3, 'unknown option \"--cuont\"'",
+        "k -wx, 'unknown option \"-x\"'"
+    })
+    void errorsNameTheWord(String line, String message) {
+        String[] words = line.isEmpty() ? new String[0] : line.split(" ");
+        CommandException e = assertThrows(CommandException.class, () -> parse(Sample.class, words));
+        assertEquals(message, e.getMessage());
+        assertEquals(ExitCode.USAGE, e.exitCode());
+    }
+}

@@ -1,0 +1,209 @@
+package io.neurocache.neuroctl.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.neuroctl.command.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the summary of the cluster's health. */
+public class HealthTest {
+    public static NodeStatus status(int node, String role) {
+        return new NodeStatus(node, "1", 5, role, 7, 1, 9, 9, 9, 0, 2, 1, 0, List.of());
+    }
+
+    private static Health.Node up(int id, String role) {
+        return new Health.Node(
+                "n" + id, "h:" + id, true, Optional.of(status(id, role)), EdgeMetrics.NONE, "");
+    }
+
+    private static final Health.Node DOWN =
+            new Health.Node(
+                    "n3", "h:3", true, Optional.empty(), EdgeMetrics.NONE, "connection refused");
+
+    @Test
+    void aFullClusterIsHealthy() {
+        Health health = new Health(List.of(up(1, "leader"), up(2, "follower"), up(3, "follower")));
+        assertEquals("Healthy: 3 of 3 nodes, leader n1 (term 7)", health.summary());
+    }
+
+    @Test
+    void anUnreachableMemberIsNamedAndKeepsItsRow() {
+        Health health = new Health(List.of(up(1, "leader"), up(2, "follower"), DOWN));
+        assertEquals("Degraded: n3 unreachable, quorum intact", health.summary());
+        assertEquals(
+                List.of("n3", "h:3", "unreachable: connection refused"),
+                health.nodes().getLast().row(9, EdgeMetrics.NONE));
+    }
+
+    @Test
+    void aProblemThatVisitorsNoticeIsReportedOnce() throws Exception {
+        String problem =
+                "{\"problems\":[{\"id\":\"origin:a\",\"severity\":\"%s\",\"message\":\"M.\",\"hint\":\"H.\"}]}";
+        Health failing = withMetrics(EdgeMetrics.of(Json.parse(problem.formatted("error"))));
+        assertFalse(failing.isHealthy());
+        assertTrue(failing.areMembersHealthy());
+        assertEquals("Unhealthy: 2 of 2 nodes, leader n1 (term 7)", failing.summary());
+        assertEquals(
+                List.of(new EdgeMetrics.Problem("origin:a", "error", "M.", "H.")),
+                failing.problems());
+        Health warned = withMetrics(EdgeMetrics.of(Json.parse(problem.formatted("warning"))));
+        assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", warned.summary());
+    }
+
+    /** Creates a report of two nodes whose edges send the same metrics. */
+    private static Health withMetrics(EdgeMetrics edge) {
+        return new Health(
+                List.of(
+                        new Health.Node(
+                                "n1", "h:1", true, Optional.of(status(1, "leader")), edge, ""),
+                        new Health.Node(
+                                "n2", "h:2", true, Optional.of(status(2, "follower")), edge, "")));
+    }
+
+    @Test
+    void withoutAnyResponseNothingIsClaimed() {
+        assertEquals("No node responds", new Health(List.of(DOWN)).summary());
+    }
+
+    @Test
+    void aLaggingMemberIsNamed() {
+        List<Health.Node> nodes = List.of(up(1, "leader"), up(2, "follower"), up(3, "follower"));
+        Health health = new Health(nodes, List.of("n3"));
+        assertFalse(health.isHealthy());
+        assertEquals("Degraded: n3 lagging behind the leader, quorum intact", health.summary());
+    }
+
+    @Test
+    void aMemberLagsWithoutALeaderOrWithoutCommittedEntries() {
+        NodeStatus leader = status(1, "leader");
+        assertFalse(up(2, "follower").isBehind(leader));
+        assertFalse(DOWN.isBehind(leader));
+        for (NodeStatus behind :
+                List.of(
+                        new NodeStatus(2, "1", 5, "follower", 7, 0, 9, 9, 9, 0, 2, 1, 0, List.of()),
+                        new NodeStatus(
+                                2, "1", 5, "follower", 7, 1, 8, 8, 9, 0, 2, 1, 0, List.of()))) {
+            assertTrue(
+                    new Health.Node("n2", "h:2", true, Optional.of(behind), EdgeMetrics.NONE, "")
+                            .isBehind(leader));
+        }
+    }
+
+    @Test
+    void onlyReachableVotersCountTowardTheQuorum() {
+        Health health = new Health(List.of(up(1, "leader"), DOWN, DOWN));
+        assertEquals(
+                "Degraded: n3, n3 unreachable, no quorum reachable from here", health.summary());
+        Health.Node learner =
+                new Health.Node("n4", "h:4", false, Optional.empty(), EdgeMetrics.NONE, "gone");
+        Health withLearners = new Health(List.of(up(1, "leader"), learner, learner));
+        assertEquals("Degraded: n4, n4 unreachable, quorum intact", withLearners.summary());
+    }
+
+    @Test
+    void aRowIncludesTheMetricsOfTheEdge() throws Exception {
+        EdgeMetrics edge =
+                EdgeMetrics.of(
+                        Json.parse(
+                                "{\"node\":{\"id\":1,\"uptime_s\":10.0},\"raft\":{\"peers\":[{\"id\":2}]},"
+                                    + "\"cache\":{\"requests\":100,\"hit_ratio\":0.1},"
+                                    + "\"recent\":{\"requests_per_s\":7.5,\"hit_ratio\":0.8},"
+                                    + "\"storage\":{\"slab_bytes\":1000,\"used_bytes\":250}}"));
+        Health.Node node =
+                new Health.Node("n1", "h:1", true, Optional.of(status(1, "leader")), edge, "");
+        assertEquals(
+                List.of(
+                        "n1", "h:1", "leader", "7", "9", "9", "0", "80.0%", "7.5", "25.0%", "5s",
+                        "1"),
+                node.row(9, EdgeMetrics.NONE));
+        EdgeMetrics earlier = new EdgeMetrics(60, 8, 1, 0.5, 0.1, List.of());
+        assertEquals(20.0, edge.requestsSince(earlier));
+    }
+
+    /** Creates a node that reports errors whose messages are their ids. */
+    private static Health.Node reporting(int id, String role, int leader, String... problems) {
+        NodeStatus status =
+                new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, 0, List.of());
+        List<EdgeMetrics.Problem> errors =
+                Stream.of(problems)
+                        .map(each -> new EdgeMetrics.Problem(each, "error", each, ""))
+                        .toList();
+        EdgeMetrics edge = new EdgeMetrics(0, 0, 0, 0, 0, errors);
+        return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");
+    }
+
+    private static List<String> messages(Health health) {
+        return health.problems().stream().map(EdgeMetrics.Problem::message).toList();
+    }
+
+    @Test
+    void aNodeThatLostItsDataIsNamedAndNeitherDownNorLagging() {
+        Health.Node leader = reporting(1, "leader", 1, "node-down:n2", "replica-lagging:n2");
+        Health.Node lost = reporting(2, NodeStatus.LOST_DISK, 0, "lost-disk", "no-leader");
+        Health health = new Health(List.of(leader, lost, up(3, "follower")), List.of("n2"));
+        assertEquals("Degraded: n2 rejected after losing data, quorum intact", health.summary());
+        assertEquals(List.of("n2: lost-disk"), messages(health));
+    }
+
+    @Test
+    void withoutALeaderOnlyAnUnreachableNodeIsDown() {
+        Health.Node intact =
+                reporting(1, "follower", 0, "no-leader", "node-down:n2", "node-down:n3");
+        Health.Node damaged = reporting(2, NodeStatus.REPAIRING, 0, "no-leader", "repairing");
+        assertEquals(
+                List.of("n1, n2: no-leader", "node-down:n3", "n2: repairing"),
+                messages(new Health(List.of(intact, damaged, DOWN))));
+    }
+
+    @Test
+    void problemsThatTheStatusesContradictAreLeftOut() {
+        Health.Node leader =
+                reporting(1, "leader", 1, "only-member", "replica-lagging:n2", "node-down:n9");
+        Health.Node back = reporting(2, "follower", 1, "no-leader", "lost-disk", "repairing");
+        assertEquals(List.of(), messages(new Health(List.of(leader, back))));
+        assertEquals(List.of("n1: only-member"), messages(new Health(List.of(leader))));
+    }
+
+    /** Creates the leader of a restored cluster, which has a higher term and no other members. */
+    private static Health.Node restored(int id) {
+        NodeStatus status =
+                new NodeStatus(id, "1", 5, "leader", 99, id, 4, 4, 4, 0, 2, 1, 0, List.of());
+        EdgeMetrics edge = reporting(id, "leader", id, "only-member").edge();
+        return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");
+    }
+
+    @Test
+    void aRemovedNodeDoesNotBlameTheNetwork() {
+        Health.Node removed = reporting(2, "follower", 0, "node-down:n1");
+        assertEquals(List.of(), messages(new Health(List.of(up(1, "leader"), removed))));
+    }
+
+    @Test
+    void aNodeThatIsNoMemberDoesNotLag() {
+        Health health =
+                new Health(List.of(restored(1), reporting(2, "follower", 0)), List.of("n2"));
+        assertEquals("Degraded: n2 not in the cluster of n1, quorum intact", health.summary());
+        assertEquals(List.of("n1: only-member"), messages(health));
+    }
+
+    @Test
+    void aRejectionIsOverWhenAllMembersWork() {
+        Health.Node leader = reporting(1, "leader", 1, "node-rejected:n2");
+        assertEquals(List.of(), messages(new Health(List.of(leader, up(2, "follower")))));
+    }
+
+    @Test
+    void aRunningNodeThatAPeerCouldNotReachIsAWarning() {
+        Health health =
+                new Health(List.of(reporting(1, "leader", 1, "node-down:n2"), up(2, "follower")));
+        assertTrue(health.isHealthy());
+        assertEquals(
+                List.of("n2 is running, but n1 recently could not reach it."), messages(health));
+    }
+}

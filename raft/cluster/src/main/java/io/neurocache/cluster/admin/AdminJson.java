@@ -1,0 +1,55 @@
+package io.neurocache.cluster.admin;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Converts records to JSON and back. Fields have the names of the components in snake case. Unknown
+ * fields are ignored, and missing strings and lists are empty, so that versions can differ. Safe
+ * from any thread.
+ */
+public final class AdminJson {
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder()
+                    .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .withConfigOverride(String.class, type -> type.setSetterInfo(emptyForNull()))
+                    .withConfigOverride(List.class, type -> type.setSetterInfo(emptyForNull()))
+                    .build();
+
+    private AdminJson() {}
+
+    private static JsonSetter.Value emptyForNull() {
+        return JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
+    }
+
+    /** Returns a record or a map as one line of JSON, without a line break. */
+    public static String write(Object value) {
+        try {
+            return MAPPER.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("not convertible to JSON: " + value.getClass(), e);
+        }
+    }
+
+    /**
+     * Parses a document.
+     *
+     * @throws IOException if it is not a single JSON value of this type
+     */
+    public static <T> T read(String json, Class<T> type) throws IOException {
+        T value = MAPPER.readValue(json, type);
+        if (value == null) {
+            throw new IOException("expected a JSON object, not null");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,76 @@
+package io.neurocache.cluster.admin;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The bodies of responses that neuroctl reads. docs/reference/http.md describes their fields. */
+public sealed interface AdminReply {
+    /** {@code /admin/origins}: the active routes, in their order. */
+    record Routes(List<Route> routes) implements AdminReply {}
+
+    /**
+     * A rule of origins.yaml, with the origins of its requests.
+     *
+     * @param keys the options that it sets, without secrets
+     * @param host the hosts that it applies to; empty for any
+     */
+    record Route(
+            String pattern,
+            String conditions,
+            int line,
+            String preset,
+            Map<String, String> keys,
+            String host,
+            List<String> origins) {}
+
+    /** {@code /admin/slab}: how the pages of the slab are divided among size classes. */
+    record Slab(long pageBytes, long pages, List<SizeClass> classes) implements AdminReply {}
+
+    /** The pages for objects of up to {@code classBytes}. */
+    record SizeClass(long classBytes, long pages, long slots, long usedSlots) {}
+
+    /** {@code /admin/names}: the stored keys or prefixes for a name, the most likely first. */
+    record Names(List<String> names) implements AdminReply {}
+
+    /**
+     * {@code /admin/purge}: what a purge would remove.
+     *
+     * @param complete false if there were too many objects to count them all
+     */
+    record PurgeCount(long objects, long bytes, List<Integer> edges, boolean complete)
+            implements AdminReply {}
+
+    /** {@code /admin/host}: the limits of the host. Those that are unknown are left out. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Host(
+            long timeMs,
+            @Nullable Long openFiles,
+            @Nullable Long maxFiles,
+            @Nullable Long diskFreeBytes,
+            @Nullable Long memoryAvailableBytes)
+            implements AdminReply {}
+
+    /**
+     * {@code /admin/logs}: recent lines of the service log.
+     *
+     * @param last the number of the newest line, for the next request
+     */
+    record Logs(long last, List<String> lines) implements AdminReply {}
+
+    /** {@code /admin/training}: the result of the last training; empty while it runs. */
+    record Training(String result, boolean failed) implements AdminReply {}
+
+    /** {@code /admin/config/history}: the last versions of origins.yaml, latest first. */
+    record ConfigHistory(List<ConfigVersion> versions) implements AdminReply {}
+
+    /** A version, and when it was applied, as an ISO time. */
+    record ConfigVersion(long version, String applied) {}
+
+    /** {@code PUT /admin/config}: the new version, and what each node did with it. */
+    record ConfigApplied(long version, List<ConfigOutcome> nodes) implements AdminReply {}
+
+    /** Why a node does not use a version; the problem is empty if it does. */
+    record ConfigOutcome(int node, String problem) {}
+}
