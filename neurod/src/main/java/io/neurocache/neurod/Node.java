@@ -290,20 +290,13 @@ final class Node implements AutoCloseable {
 
     private PredictionService startPrediction(DataDirectory data, RingObserver requests)
             throws StartException {
-        Optional<SampledRecorder> week = openWeek(data);
+        var storage = new PredictionService.Storage(data.record(), openWeek(data), data.models());
         return DataDirectory.expendable(
                 "the access record",
                 data.record(),
                 () ->
-                        PredictionService.start(
-                                settings.prefetching(),
-                                data.record(),
-                                week,
-                                data.models(),
-                                edge,
-                                requests,
-                                raft,
-                                events));
+                        new PredictionService(
+                                settings.prefetching(), storage, edge, requests, raft, events));
     }
 
     private Optional<SampledRecorder> openWeek(DataDirectory data) throws StartException {

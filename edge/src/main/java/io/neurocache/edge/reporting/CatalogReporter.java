@@ -11,7 +11,6 @@ import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.slab.KeyListener;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,41 +61,14 @@ public final class CatalogReporter implements AutoCloseable {
         this.worker = environment.worker("edge-placement");
         this.reportableObjects = new ReportableObjects(store, cluster.activePurges(), clock);
         long now = clock.nanoTime();
-        BooleanSupplier isUpToDate = cluster::isUpToDate;
-        this.reportVerifier =
-                new ReportVerifier(
-                        reportableObjects, changed, objectCatalog, isUpToDate, this::wake);
+        CatalogLink link =
+                new CatalogLink(
+                        reportableObjects, changed, objectCatalog, cluster, counters, this::wake);
+        this.reportVerifier = new ReportVerifier(link);
         this.placementReporter =
-                new PlacementReporter(
-                        reportableObjects,
-                        pending::isStaged,
-                        changed,
-                        objectCatalog,
-                        cluster::appliedIndex,
-                        reportVerifier,
-                        counters,
-                        this::wake,
-                        now);
-
-        this.usageReporter =
-                new UsageReporter(
-                        store.uses(),
-                        reportableObjects,
-                        changed,
-                        objectCatalog,
-                        isUpToDate,
-                        counters,
-                        this::wake,
-                        now);
-        this.reconciliation =
-                new Reconciliation(
-                        reportableObjects,
-                        changed,
-                        objectCatalog,
-                        isUpToDate,
-                        counters,
-                        this::wake,
-                        now);
+                new PlacementReporter(link, pending::isStaged, reportVerifier, now);
+        this.usageReporter = new UsageReporter(link, store.uses(), now);
+        this.reconciliation = new Reconciliation(link, now);
         store.slab().addKeyListener(new Notes());
     }
 

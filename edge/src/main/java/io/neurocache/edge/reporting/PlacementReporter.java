@@ -1,7 +1,6 @@
 package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -9,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,6 @@ final class PlacementReporter {
     /** The time to collect keys for a batch. */
     static final long INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
 
-    private static final long ANSWER_NANOS = Duration.ofSeconds(30).toNanos();
     private static final long MAX_BACK_OFF_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int MAX_DOUBLINGS = 6;
 
@@ -40,14 +37,9 @@ final class PlacementReporter {
     private static final int MAX_LARGE_WITH_LONG_KEYS = 64;
     private static final int SHORT_KEY_CHARS = 512;
 
-    private final ReportableObjects reportableObjects;
+    private final CatalogLink link;
     private final Predicate<String> isStaged;
-    private final ChangedKeys changed;
-    private final ObjectCatalog objectCatalog;
-    private final LongSupplier appliedIndex;
     private final ReportVerifier reportVerifier;
-    private final EdgeCounters counters;
-    private final Runnable wake;
     private final Queue<String> taken = new ArrayDeque<>();
     private final SequencedSet<String> large = new LinkedHashSet<>();
     private final ReadRateLimiter smallLimiter;
@@ -62,28 +54,16 @@ final class PlacementReporter {
      * Creates a reporter without changes.
      *
      * @param isStaged whether an upload of a key is staged
-     * @param appliedIndex returns the log index applied here
      * @param reportVerifier gets the objects that were reported
-     * @param wake has {@link #runOnce} called; safe from any thread
      */
     PlacementReporter(
-            ReportableObjects reportableObjects,
+            CatalogLink link,
             Predicate<String> isStaged,
-            ChangedKeys changed,
-            ObjectCatalog objectCatalog,
-            LongSupplier appliedIndex,
             ReportVerifier reportVerifier,
-            EdgeCounters counters,
-            Runnable wake,
             long nowNanos) {
-        this.reportableObjects = reportableObjects;
+        this.link = link;
         this.isStaged = isStaged;
-        this.changed = changed;
-        this.objectCatalog = objectCatalog;
-        this.appliedIndex = appliedIndex;
         this.reportVerifier = reportVerifier;
-        this.counters = counters;
-        this.wake = wake;
         this.smallLimiter = new ReadRateLimiter(BYTES_PER_SECOND, BYTES_AT_ONCE, nowNanos);
         this.largeLimiter = new ReadRateLimiter(BYTES_PER_SECOND, BYTES_AT_ONCE, nowNanos);
         this.dueNanos = nowNanos;
@@ -105,16 +85,17 @@ final class PlacementReporter {
             dueNanos = nowNanos + INTERVAL_NANOS;
             return INTERVAL_NANOS;
         }
-        PendingReply<Boolean> next = new PendingReply<>(nowNanos + ANSWER_NANOS, wake);
+        PendingReply<Boolean> next = link.awaitReply(nowNanos);
         pendingReply = next;
-        objectCatalog.place(batch.seenIndex(), batch.placed(), batch.removed(), next);
+        link.catalog().place(batch.seenIndex(), batch.placed(), batch.removed(), next);
         // If many keys are waiting, the next batch follows as soon as this one succeeds.
         dueNanos = nowNanos + (isBehind() ? 0 : INTERVAL_NANOS);
         return next.left(nowNanos);
     }
 
     private boolean isBehind() {
-        return smallLimiter.isLeft() && taken.size() + changed.size() >= ObjectCatalog.MAX_BATCH;
+        return smallLimiter.isLeft()
+                && taken.size() + link.changed().size() >= ObjectCatalog.MAX_BATCH;
     }
 
     /** Handles the reply to a report. Returns false if there is none yet. */
@@ -127,12 +108,12 @@ final class PlacementReporter {
         if (answer != null && answer) {
             List<ObjectCatalog.Held> placed = batch.placed();
             reportVerifier.add(placed, nowNanos);
-            counters.placementsReported.add(placed.size());
-            counters.removalsReported.add(batch.removed().size());
+            link.counters().placementsReported.add(placed.size());
+            link.counters().removalsReported.add(batch.removed().size());
             batch = new Batch(0);
             refusals = 0;
         } else {
-            counters.reportsFailed.increment();
+            link.counters().reportsFailed.increment();
             long backOffNanos = INTERVAL_NANOS << Math.min(refusals, MAX_DOUBLINGS);
             dueNanos = nowNanos + Math.min(backOffNanos, MAX_BACK_OFF_NANOS);
             refusals++;
@@ -142,11 +123,11 @@ final class PlacementReporter {
 
     private void gather(long nowNanos) {
         // Read before the first lookup, so that the batch is as of this index or later.
-        batch = new Batch(appliedIndex.getAsLong());
+        batch = new Batch(link.cluster().appliedIndex());
         smallLimiter.fill(nowNanos);
         largeLimiter.fill(nowNanos);
         if (taken.isEmpty()) {
-            changed.take(ObjectCatalog.MAX_BATCH, taken);
+            link.changed().take(ObjectCatalog.MAX_BATCH, taken);
         }
         while (smallLimiter.isLeft() && !batch.isFull() && !taken.isEmpty()) {
             lookUp(taken.remove());
@@ -159,23 +140,23 @@ final class PlacementReporter {
     }
 
     private void lookUp(String key) {
-        long handle = reportableObjects.acquire(key);
+        long handle = link.objects().acquire(key);
         if (handle == Slab.NONE) {
             reportRemoved(key);
             return;
         }
-        if (reportableObjects.size(handle) > LARGE_BYTES) {
-            reportableObjects.release(handle);
+        if (link.objects().size(handle) > LARGE_BYTES) {
+            link.objects().release(handle);
             if (large.size() < MAX_LARGE
                     && (key.length() <= SHORT_KEY_CHARS
                             || large.size() < MAX_LARGE_WITH_LONG_KEYS)) {
                 large.add(key);
             } else {
-                changed.note(key);
+                link.changed().note(key);
             }
             return;
         }
-        try (BodyHasher whole = new BodyHasher(reportableObjects, key, handle)) {
+        try (BodyHasher whole = new BodyHasher(link.objects(), key, handle)) {
             while (!whole.isWhole()) {
                 smallLimiter.take(whole.step());
             }
@@ -186,18 +167,18 @@ final class PlacementReporter {
     private void reportRemoved(String key) {
         // The catalog may list a staged upload correctly, and it may be published at any moment.
         if (isStaged.test(key) || isHeld(key)) {
-            changed.note(key);
+            link.changed().note(key);
         } else {
             batch.remove(key);
         }
     }
 
     private boolean isHeld(String key) {
-        long handle = reportableObjects.acquire(key);
+        long handle = link.objects().acquire(key);
         if (handle == Slab.NONE) {
             return false;
         }
-        reportableObjects.release(handle);
+        link.objects().release(handle);
         return true;
     }
 
@@ -205,11 +186,11 @@ final class PlacementReporter {
         BodyHasher running = bodyHasher;
         if (running == null) {
             String key = large.removeFirst();
-            long handle = reportableObjects.acquire(key);
+            long handle = link.objects().acquire(key);
             if (handle == Slab.NONE) {
                 reportRemoved(key);
             } else {
-                bodyHasher = new BodyHasher(reportableObjects, key, handle);
+                bodyHasher = new BodyHasher(link.objects(), key, handle);
             }
         } else if (!running.isCurrent()) {
             // Its key has been recorded again for that.

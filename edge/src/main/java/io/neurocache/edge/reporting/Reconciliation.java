@@ -2,13 +2,11 @@ package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +31,6 @@ final class Reconciliation {
     static final long PERIOD_NANOS = Duration.ofMinutes(15).toNanos();
     static final long STEP_NANOS = Duration.ofMillis(50).toNanos();
     private static final int STEP_OBJECTS = 500;
-    private static final long ANSWER_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** Pauses while there are more unreported changes than this. */
     private static final int MAX_WAITING = 4096;
@@ -45,12 +42,7 @@ final class Reconciliation {
      */
     private static final int MAX_UNKNOWN = 200_000;
 
-    private final ReportableObjects reportableObjects;
-    private final ChangedKeys changed;
-    private final ObjectCatalog objectCatalog;
-    private final BooleanSupplier isUpToDate;
-    private final EdgeCounters counters;
-    private final Runnable wake;
+    private final CatalogLink link;
     private Stage stage = Stage.IDLE;
     private long stepNanos;
     private String after = "";
@@ -69,26 +61,14 @@ final class Reconciliation {
     }
 
     /** Creates a comparison that starts soon. */
-    Reconciliation(
-            ReportableObjects reportableObjects,
-            ChangedKeys changed,
-            ObjectCatalog objectCatalog,
-            BooleanSupplier isUpToDate,
-            EdgeCounters counters,
-            Runnable wake,
-            long nowNanos) {
-        this.reportableObjects = reportableObjects;
-        this.changed = changed;
-        this.objectCatalog = objectCatalog;
-        this.isUpToDate = isUpToDate;
-        this.counters = counters;
-        this.wake = wake;
+    Reconciliation(CatalogLink link, long nowNanos) {
+        this.link = link;
         this.stepNanos = nowNanos + SETTLE_NANOS;
     }
 
     /** Does what is due. Returns the nanoseconds until there is more. */
     long runOnce(long nowNanos) {
-        if (changed.takeOverflow()) {
+        if (link.changed().takeOverflow()) {
             // Restart even if one is in progress: it may have passed the dropped keys already.
             begin(Stage.IDLE, nowNanos + SETTLE_NANOS);
             pendingReply = null;
@@ -106,7 +86,7 @@ final class Reconciliation {
         }
         if (stepNanos - nowNanos <= 0) {
             stepNanos = nowNanos + STEP_NANOS;
-            if (isUpToDate.getAsBoolean() && changed.size() <= MAX_WAITING) {
+            if (link.cluster().isUpToDate() && link.changed().size() <= MAX_WAITING) {
                 step(nowNanos);
             }
         }
@@ -127,14 +107,13 @@ final class Reconciliation {
                 unknown = 0;
                 begin(Stage.LISTING, nowNanos);
             }
-            case LISTING -> objectCatalog.list(after, STEP_OBJECTS, request(nowNanos));
+            case LISTING -> link.catalog().list(after, STEP_OBJECTS, request(nowNanos));
             case WALKING -> walk(nowNanos);
         }
     }
 
     private PendingReply<List<ObjectCatalog.Known>> request(long nowNanos) {
-        PendingReply<List<ObjectCatalog.Known>> pending =
-                new PendingReply<>(nowNanos + ANSWER_NANOS, wake);
+        PendingReply<List<ObjectCatalog.Known>> pending = link.awaitReply(nowNanos);
         pendingReply = pending;
         return pending;
     }
@@ -158,11 +137,11 @@ final class Reconciliation {
         if (!known.isHere()) {
             return;
         }
-        long handle = reportableObjects.acquire(known.key());
+        long handle = link.objects().acquire(known.key());
         boolean isSame =
-                handle != Slab.NONE && reportableObjects.size(handle) == known.content().size();
+                handle != Slab.NONE && link.objects().size(handle) == known.content().size();
         if (handle != Slab.NONE) {
-            reportableObjects.release(handle);
+            link.objects().release(handle);
         }
         if (!isSame) {
             note(known.key());
@@ -170,8 +149,8 @@ final class Reconciliation {
     }
 
     private void note(String key) {
-        counters.reconciled.increment();
-        changed.note(key);
+        link.counters().reconciled.increment();
+        link.changed().note(key);
     }
 
     private void walk(long nowNanos) {
@@ -181,17 +160,18 @@ final class Reconciliation {
         // One object at a time, because a key may be long.
         for (int n = 0; n < STEP_OBJECTS && next != 0 && chars[0] < Batch.MAX_CHARS; n++) {
             next =
-                    reportableObjects.visit(
-                            next,
-                            1,
-                            (key, size) -> {
-                                slice.put(key, size);
-                                chars[0] += key.length();
-                            });
+                    link.objects()
+                            .visit(
+                                    next,
+                                    1,
+                                    (key, size) -> {
+                                        slice.put(key, size);
+                                        chars[0] += key.length();
+                                    });
         }
         position = next;
         seen = slice;
-        objectCatalog.locate(List.copyOf(slice.keySet()), request(nowNanos));
+        link.catalog().locate(List.copyOf(slice.keySet()), request(nowNanos));
     }
 
     private void compareSeen(List<ObjectCatalog.Known> known, long nowNanos) {
@@ -208,7 +188,7 @@ final class Reconciliation {
             }
         }
         if (position == 0) {
-            counters.reconciliations.increment();
+            link.counters().reconciliations.increment();
             begin(Stage.IDLE, nowNanos + PERIOD_NANOS);
         }
     }

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,16 +23,11 @@ final class ReportVerifier {
     static final Duration WAIT = Duration.ofSeconds(3);
 
     private static final long WAIT_NANOS = WAIT.toNanos();
-    private static final long ANSWER_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int MAX_KEYS = 8_192;
     private static final int MAX_CHARS = 512 << 10;
     private static final int STEP_KEYS = 500;
 
-    private final ReportableObjects reportableObjects;
-    private final ChangedKeys changed;
-    private final ObjectCatalog objectCatalog;
-    private final BooleanSupplier isUpToDate;
-    private final Runnable wake;
+    private final CatalogLink link;
     private final Queue<Report> reported = new ArrayDeque<>();
     private int chars;
     private Map<String, ObjectCatalog.Content> checked = Map.of();
@@ -41,17 +35,8 @@ final class ReportVerifier {
 
     private record Report(ObjectCatalog.Held held, long atNanos) {}
 
-    ReportVerifier(
-            ReportableObjects reportableObjects,
-            ChangedKeys changed,
-            ObjectCatalog objectCatalog,
-            BooleanSupplier isUpToDate,
-            Runnable wake) {
-        this.reportableObjects = reportableObjects;
-        this.changed = changed;
-        this.objectCatalog = objectCatalog;
-        this.isUpToDate = isUpToDate;
-        this.wake = wake;
+    ReportVerifier(CatalogLink link) {
+        this.link = link;
     }
 
     /** Adds objects that have just been reported. */
@@ -89,7 +74,7 @@ final class ReportVerifier {
             return WAIT_NANOS;
         }
         long dueNanos = oldest.atNanos() + WAIT_NANOS - nowNanos;
-        if (dueNanos > 0 || !isUpToDate.getAsBoolean()) {
+        if (dueNanos > 0 || !link.cluster().isUpToDate()) {
             return Math.max(dueNanos, PlacementReporter.INTERVAL_NANOS);
         }
         return request(nowNanos);
@@ -106,10 +91,9 @@ final class ReportVerifier {
             next.put(held.key(), held.content());
         }
         checked = next;
-        PendingReply<List<ObjectCatalog.Known>> pending =
-                new PendingReply<>(nowNanos + ANSWER_NANOS, wake);
+        PendingReply<List<ObjectCatalog.Known>> pending = link.awaitReply(nowNanos);
         pendingReply = pending;
-        objectCatalog.locate(List.copyOf(next.keySet()), pending);
+        link.catalog().locate(List.copyOf(next.keySet()), pending);
         return pending.left(nowNanos);
     }
 
@@ -124,10 +108,10 @@ final class ReportVerifier {
             }
         }
         for (String key : missing.keySet()) {
-            long handle = reportableObjects.acquire(key);
+            long handle = link.objects().acquire(key);
             if (handle != Slab.NONE) {
-                reportableObjects.release(handle);
-                changed.note(key);
+                link.objects().release(handle);
+                link.changed().note(key);
             }
         }
     }

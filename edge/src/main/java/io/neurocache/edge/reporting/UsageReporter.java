@@ -1,7 +1,6 @@
 package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.store.UsageBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +29,8 @@ final class UsageReporter {
     /** Often enough that the buffer loses few hits. */
     private static final long DRAIN_NANOS = Duration.ofMillis(250).toNanos();
 
-    private static final long ANSWER_NANOS = Duration.ofSeconds(30).toNanos();
-
     private final UsageBuffer trace;
-    private final ReportableObjects reportableObjects;
-    private final ChangedKeys changed;
-    private final ObjectCatalog objectCatalog;
-    private final BooleanSupplier isUpToDate;
-    private final EdgeCounters counters;
-    private final Runnable wake;
+    private final CatalogLink link;
     private final UsageCounts sums = new UsageCounts();
     private Map<String, Long> reporting = Map.of();
     private @Nullable PendingReply<List<ObjectCatalog.Known>> located;
@@ -47,22 +38,9 @@ final class UsageReporter {
     private long reportedHits;
     private long nextNanos;
 
-    UsageReporter(
-            UsageBuffer trace,
-            ReportableObjects reportableObjects,
-            ChangedKeys changed,
-            ObjectCatalog objectCatalog,
-            BooleanSupplier isUpToDate,
-            EdgeCounters counters,
-            Runnable wake,
-            long nowNanos) {
+    UsageReporter(CatalogLink link, UsageBuffer trace, long nowNanos) {
+        this.link = link;
         this.trace = trace;
-        this.reportableObjects = reportableObjects;
-        this.changed = changed;
-        this.objectCatalog = objectCatalog;
-        this.isUpToDate = isUpToDate;
-        this.counters = counters;
-        this.wake = wake;
         this.nextNanos = nowNanos + INTERVAL_NANOS;
     }
 
@@ -75,7 +53,7 @@ final class UsageReporter {
             settle(touch, nowNanos);
         } else if (pending != null) {
             settleLocated(pending, nowNanos);
-        } else if (nowNanos - nextNanos >= 0 && !sums.isEmpty() && isUpToDate.getAsBoolean()) {
+        } else if (nowNanos - nextNanos >= 0 && !sums.isEmpty() && link.cluster().isUpToDate()) {
             nextNanos = nowNanos + INTERVAL_NANOS;
             locate(nowNanos);
         }
@@ -86,7 +64,7 @@ final class UsageReporter {
         Map<String, Long> used = new LinkedHashMap<>();
         int chars = 0;
         for (long taken : sums.takeLargest(ObjectCatalog.MAX_BATCH)) {
-            String key = reportableObjects.keyOf(UsageCounts.id(taken));
+            String key = link.objects().keyOf(UsageCounts.id(taken));
             if (key != null && chars + key.length() <= Batch.MAX_CHARS) {
                 chars += key.length();
                 // An updated object has another ID than before.
@@ -97,10 +75,9 @@ final class UsageReporter {
             return;
         }
         reporting = used;
-        PendingReply<List<ObjectCatalog.Known>> pending =
-                new PendingReply<>(nowNanos + ANSWER_NANOS, wake);
+        PendingReply<List<ObjectCatalog.Known>> pending = link.awaitReply(nowNanos);
         located = pending;
-        objectCatalog.locate(List.copyOf(used.keySet()), pending);
+        link.catalog().locate(List.copyOf(used.keySet()), pending);
     }
 
     private void settleLocated(PendingReply<List<ObjectCatalog.Known>> pending, long nowNanos) {
@@ -127,13 +104,13 @@ final class UsageReporter {
                 }
             }
         }
-        unknown.forEach(changed::note);
+        unknown.forEach(link.changed()::note);
         reporting = Map.of();
         if (!uses.isEmpty()) {
-            PendingReply<Boolean> pending = new PendingReply<>(nowNanos + ANSWER_NANOS, wake);
+            PendingReply<Boolean> pending = link.awaitReply(nowNanos);
             reported = pending;
             reportedHits = uses.stream().mapToLong(ObjectCatalog.Use::times).sum();
-            objectCatalog.touch(uses, pending);
+            link.catalog().touch(uses, pending);
         }
     }
 
@@ -144,9 +121,9 @@ final class UsageReporter {
         }
         reported = null;
         if (answer != null && answer) {
-            counters.hitsReported.add(reportedHits);
+            link.counters().hitsReported.add(reportedHits);
         } else {
-            counters.reportsFailed.increment();
+            link.counters().reportsFailed.increment();
         }
     }
 }

@@ -30,7 +30,6 @@ class PlacementReporterTest {
     private Predicate<String> isStaged = _ -> false;
     private PlacementReporter placementReporter;
     private long nanos = 1;
-    private long appliedIndex;
 
     @BeforeEach
     void open() throws IOException {
@@ -40,20 +39,12 @@ class PlacementReporterTest {
                         rig.store,
                         rig.cluster.activePurges(),
                         () -> Instant.ofEpochMilli(ReporterRig.NOW_MILLIS));
-        ReportVerifier reportVerifier =
-                new ReportVerifier(reportableObjects, changed, directory, () -> true, () -> {});
-
+        CatalogLink link =
+                new CatalogLink(
+                        reportableObjects, changed, directory, rig.cluster, rig.counters, () -> {});
         placementReporter =
                 new PlacementReporter(
-                        reportableObjects,
-                        key -> isStaged.test(key),
-                        changed,
-                        directory,
-                        () -> appliedIndex,
-                        reportVerifier,
-                        rig.counters,
-                        () -> {},
-                        nanos);
+                        link, key -> isStaged.test(key), new ReportVerifier(link), nanos);
     }
 
     @AfterEach
@@ -111,18 +102,18 @@ class PlacementReporterTest {
     @Test
     void aReportHasTheIndexFromBeforeTheFirstLookup() {
         believed();
-        appliedIndex = 7;
+        rig.cluster.appliedIndex = 7;
         isStaged =
                 _ -> {
                     // A PUT is committed during the lookup, too late to be found.
-                    appliedIndex = 8;
+                    rig.cluster.appliedIndex = 8;
                     return false;
                 };
         directory.from(FakeCatalog.Manner.REFUSES);
         runOnce();
         assertEquals(7, directory.seenIndex());
         directory.from(FakeCatalog.Manner.TAKES);
-        appliedIndex = 9;
+        rig.cluster.appliedIndex = 9;
         // Receives the rejection and retries later.
         runOnce();
         runOnce();

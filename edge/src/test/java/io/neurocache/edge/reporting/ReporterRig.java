@@ -173,6 +173,7 @@ final class ReporterRig implements AutoCloseable {
 
     /** A cluster with a lease that the test controls. */
     static final class FakeLease implements Cluster {
+        long appliedIndex = 1;
         private final ActivePurges activePurges = new ActivePurges(100);
         private volatile boolean isLeased = true;
 
@@ -206,7 +207,7 @@ final class ReporterRig implements AutoCloseable {
 
         @Override
         public long appliedIndex() {
-            return 1;
+            return appliedIndex;
         }
 
         @Override

@@ -18,6 +18,7 @@ import io.neurocache.predict.pipeline.EventRing;
 import io.neurocache.predict.pipeline.ModelStats;
 import io.neurocache.predict.pipeline.PredictionPipeline;
 import io.neurocache.predict.pipeline.PredictionPipeline.OtherModel;
+import io.neurocache.predict.pipeline.PredictionPipeline.Predictors;
 import io.neurocache.predict.record.AccessRecorder;
 import io.neurocache.predict.record.RecordLimits;
 import io.neurocache.predict.record.SampledRecorder;
@@ -67,91 +68,64 @@ public final class PredictionService implements AutoCloseable {
     private final PrefetchMode configuredMode;
     private volatile PrefetchMode prefetchMode;
 
-    private PredictionService(
-            EventRing ring,
-            PredictionPipeline predictionPipeline,
-            AccessRecorder recorder,
-            Optional<SampledRecorder> week,
-            Optional<BackgroundModel> model,
-            ModelSync models,
-            ClusterAccess cluster,
-            PrefetchMode prefetchMode,
-            PredictionListener predictionListener) {
-        this.model = model;
-        this.models = models;
-        this.ring = ring;
-        this.predictionPipeline = predictionPipeline;
-        this.recorder = recorder;
-        this.week = week;
-        this.eventConsumer =
-                new EventConsumer(
-                        ring,
-                        new NotifyingEvents(
-                                predictionPipeline, predictionListener, week, new RecordedKeys()));
-        this.cluster = cluster;
-        this.configuredMode = prefetchMode;
-        this.prefetchMode = prefetchMode;
-        this.thread = Thread.ofPlatform().daemon().name("predict").unstarted(eventConsumer);
-    }
+    /**
+     * Where the service keeps its data.
+     *
+     * @param record the directory of the access record
+     * @param week records requests for the eviction agent, closed with the service; empty without
+     *     one
+     * @param models the directory of the models
+     */
+    public record Storage(Path record, Optional<SampledRecorder> week, Path models) {}
 
     /**
      * Starts the prediction thread.
      *
-     * @param record the directory of the access record
-     * @param week records requests for the eviction agent, closed with this service; empty without
-     *     one
-     * @param models the directory of the models
      * @param requests observes the edge
-     * @param predictionListener observes the input and the actions
-     * @throws IOException if the directory cannot be used
+     * @param listener observes the input and the actions
+     * @throws IOException if the directory of the record cannot be used
      */
-    public static PredictionService start(
+    public PredictionService(
             PrefetchMode prefetchMode,
-            Path record,
-            Optional<SampledRecorder> week,
-            Path models,
+            Storage storage,
             Edge edge,
             RingObserver requests,
             ClusterAccess cluster,
-            PredictionListener predictionListener)
+            PredictionListener listener)
             throws IOException {
-        EventRing ring = requests.ring();
-        AccessRecorder recorder =
-                AccessRecorder.open(record, RecordLimits.DEFAULT, new RecordedKeys());
-        PageLinks links = new PageLinks(LINKS_BYTES);
-        Optional<BackgroundModel> model =
+        this.cluster = cluster;
+        this.configuredMode = prefetchMode;
+        this.prefetchMode = prefetchMode;
+        ring = requests.ring();
+        week = storage.week();
+        recorder = AccessRecorder.open(storage.record(), RecordLimits.DEFAULT, new RecordedKeys());
+        model =
                 ServiceLoader.load(BackgroundModel.Provider.class)
                         .findFirst()
-                        .map(provider -> startModel(provider, ring));
+                        .map(this::startModel);
+        PageLinks links = new PageLinks(LINKS_BYTES);
         List<CandidateSource> sources = new ArrayList<>(List.of(links));
         model.ifPresent(each -> sources.add(each.source()));
-        PredictionPipeline predictionPipeline =
+        OtherModel other =
+                model.<OtherModel>map(each -> each::recordRequest).orElse(OtherModel.NONE);
+        predictionPipeline =
                 new PredictionPipeline(
-                        () -> new Ranker(seededConfig(), sources),
-                        links,
-                        model.<OtherModel>map(each -> each::recordRequest).orElse(OtherModel.NONE),
+                        new Predictors(() -> new Ranker(seededConfig(), sources), links, other),
                         prefetchMode.config(),
                         recorder,
-                        new EdgeCacheAccess(edge, cluster, ring, predictionListener),
+                        new EdgeCacheAccess(edge, cluster, ring, listener),
                         CORE_SHARE,
                         System::nanoTime);
-        ModelSync sync = new ModelSync(models, new EdgeModels(edge, cluster), model);
-        PredictionService predictionService =
-                new PredictionService(
+        models = new ModelSync(storage.models(), new EdgeModels(edge, cluster), model);
+        eventConsumer =
+                new EventConsumer(
                         ring,
-                        predictionPipeline,
-                        recorder,
-                        week,
-                        model,
-                        sync,
-                        cluster,
-                        prefetchMode,
-                        predictionListener);
-        predictionService.thread.start();
-        return predictionService;
+                        new NotifyingEvents(
+                                predictionPipeline, listener, week, new RecordedKeys()));
+        thread = Thread.ofPlatform().daemon().name("predict").start(eventConsumer);
     }
 
-    private static BackgroundModel startModel(BackgroundModel.Provider provider, EventRing ring) {
+    private BackgroundModel startModel(BackgroundModel.Provider provider) {
         return provider.start(
                 ring::rankAgain,
                 failure ->

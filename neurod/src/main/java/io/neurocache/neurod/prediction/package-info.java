@@ -6,7 +6,7 @@
  * RingObserver requests = new RingObserver();
  * Edge edge = Edge.open(..., new EdgeObservers(requests, evictions, responses));
  * PredictionService prediction =
- *         PredictionService.start(mode, record, models, edge, requests, cluster, listener);
+ *         new PredictionService(mode, storage, edge, requests, cluster, listener);
  * prediction.close(); // before the edge
  * }</pre>
  */

@@ -90,23 +90,20 @@ public final class TrainingScheduler implements AutoCloseable {
     /**
      * Creates a scheduler without starting it.
      *
-     * @param every minimum time between two trainings; 0 to train only on request
      * @param deadline how long a training may take
-     * @param program path of {@code bin/neurod}
      * @param record the directory of the access record
      * @param models the directory for the trainer's model, created if missing
      */
     TrainingScheduler(
-            Duration every,
+            Settings.Training options,
             Duration deadline,
-            Path program,
             Path record,
             Path models,
             Host host,
             LongSupplier nanoTime) {
-        this.every = every;
+        this.every = options.every();
         this.deadline = deadline;
-        this.program = program;
+        this.program = options.program();
         this.record = record;
         this.models = models;
         this.host = host;
@@ -123,14 +120,7 @@ public final class TrainingScheduler implements AutoCloseable {
     public static TrainingScheduler start(
             Settings.Training options, Path record, Path models, Host host) {
         TrainingScheduler trainingScheduler =
-                new TrainingScheduler(
-                        options.every(),
-                        DEADLINE,
-                        options.program(),
-                        record,
-                        models,
-                        host,
-                        System::nanoTime);
+                new TrainingScheduler(options, DEADLINE, record, models, host, System::nanoTime);
         if (options.every().isPositive()) {
             var _ =
                     trainingScheduler.thread.scheduleWithFixedDelay(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.neurod.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,9 +43,8 @@ class TrainingSchedulerTest {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         TrainingScheduler trainingScheduler =
                 new TrainingScheduler(
-                        EVERY,
+                        new Settings.Training(EVERY, program),
                         deadline,
-                        program,
                         folder.resolve("record"),
                         folder.resolve("models"),
                         host,

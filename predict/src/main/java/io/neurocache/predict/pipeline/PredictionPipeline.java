@@ -86,27 +86,31 @@ public final class PredictionPipeline implements Events {
     }
 
     /**
-     * Creates a pipeline.
+     * What predicts the next requests.
      *
      * @param ranker creates a ranker that uses the same {@code pageLinks}; called with the first
      *     request, because a ranker takes some megabytes
      * @param other receives each request before the ranker learns from it
+     */
+    public record Predictors(Supplier<Ranker> ranker, PageLinks pageLinks, OtherModel other) {}
+
+    /**
+     * Creates a pipeline.
+     *
      * @param prefetches limits of prefetching; a budget of 0 disables it
      * @param recorder must be closed by the caller, after the last event
      * @param coreShare maximum share of a core to use, above 0 and at most 1
      */
     public PredictionPipeline(
-            Supplier<Ranker> ranker,
-            PageLinks pageLinks,
-            OtherModel other,
+            Predictors predictors,
             PrefetchConfig prefetches,
             AccessRecorder recorder,
             CacheAccess cacheAccess,
             double coreShare,
             LongSupplier nanoClock) {
-        this.newRanker = ranker;
-        this.pageLinks = pageLinks;
-        this.other = other;
+        this.newRanker = predictors.ranker;
+        this.pageLinks = predictors.pageLinks;
+        this.other = predictors.other;
         this.linkReader = new LinkReader(LinkParser.Limits.DEFAULT);
         this.prefetchPlanner = new PrefetchPlanner(prefetches, new KnownCache());
         this.recorder = recorder;

@@ -48,8 +48,8 @@ class PredictionPipelineTest {
     private PredictionPipeline pipeline(PrefetchConfig prefetches) {
         PageLinks links = new PageLinks(1 << 20);
         Ranker ranker = new Ranker(new RankerConfig(4_096, 4_096, 256, 64, 16, 0), List.of(links));
-        return new PredictionPipeline(
-                () -> ranker, links, OtherModel.NONE, prefetches, recorder, cache, 1, () -> nanos);
+        var predictors = new PredictionPipeline.Predictors(() -> ranker, links, OtherModel.NONE);
+        return new PredictionPipeline(predictors, prefetches, recorder, cache, 1, () -> nanos);
     }
 
     @AfterEach

@@ -1,0 +1,27 @@
+package io.neurocache.edge.reporting;
+
+import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.insight.EdgeCounters;
+import java.time.Duration;
+
+/**
+ * What the parts of a {@link CatalogReporter} share.
+ *
+ * @param cluster its lease shows that this node's copy of the catalog is up to date
+ * @param wake makes the reporter run; safe from any thread
+ */
+record CatalogLink(
+        ReportableObjects objects,
+        ChangedKeys changed,
+        ObjectCatalog catalog,
+        Cluster cluster,
+        EdgeCounters counters,
+        Runnable wake) {
+    private static final long REPLY_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** Returns the callback for a request to the catalog that is sent now. */
+    <T> PendingReply<T> awaitReply(long nowNanos) {
+        return new PendingReply<>(nowNanos + REPLY_NANOS, wake);
+    }
+}
