@@ -162,9 +162,6 @@ final class RouteGate implements AutoCloseable {
         }
 
         @Override
-        public void writable() {}
-
-        @Override
         public void closed(boolean complete) {
             drop.run();
         }

@@ -1,6 +1,5 @@
 package io.neurocache.edge;
 
-import io.netty.buffer.Unpooled;
 import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
@@ -12,7 +11,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.tls.ChallengeSource;
 import java.nio.charset.StandardCharsets;
@@ -138,18 +136,7 @@ final class SiteHandler implements ExchangeHandler {
 
     private void respond(Exchange exchange, int status, Fields more, String text) {
         byte[] body = text.getBytes(StandardCharsets.ISO_8859_1);
-        Fields fields =
-                Fields.builder()
-                        .add("Date", HttpDate.format(clock.millis()))
-                        .add("Content-Type", "text/plain")
-                        .add("Content-Length", Integer.toString(body.length))
-                        .addAll(more)
-                        .build();
-        boolean bodyFollows = !exchange.request().method().equals("HEAD");
-        exchange.respond(new ResponseHead(status, fields), Unpooled.EMPTY_BUFFER, bodyFollows);
-        if (bodyFollows) {
-            exchange.writeBody(Unpooled.wrappedBuffer(body));
-            exchange.finish(Fields.EMPTY);
-        }
+        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
+        exchange.send(status, fields.add("Content-Type", "text/plain").addAll(more), body);
     }
 }

@@ -441,9 +441,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         }
 
         @Override
-        public void writable() {}
-
-        @Override
         public void closed(boolean complete) {
             isClosed = true;
             releaseStaged();
@@ -507,9 +504,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     public boolean isGone() {
         return isGone;
     }
-
-    @Override
-    public void writable() {}
 
     @Override
     public void closed(boolean complete) {

@@ -32,25 +32,11 @@ public final class SyntheticResponses {
 
     private void send(Exchange exchange, int status, String type, String line, Fields more) {
         byte[] body = (line + "\n").getBytes(StandardCharsets.UTF_8);
-        Fields fields =
-                Fields.of(
-                                "Date",
-                                HttpDate.format(clock.millis()),
-                                "Content-Type",
-                                type,
-                                "Content-Length",
-                                Integer.toString(body.length),
-                                "Cache-Control",
-                                "no-store")
-                        .toBuilder()
-                        .addAll(more)
-                        .build();
-        boolean bodyFollows = !exchange.request().method().equals("HEAD");
-        exchange.respond(new ResponseHead(status, fields), Unpooled.EMPTY_BUFFER, bodyFollows);
-        if (bodyFollows) {
-            exchange.writeBody(Unpooled.wrappedBuffer(body));
-            exchange.finish(Fields.EMPTY);
-        }
+        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
+        exchange.send(
+                status,
+                fields.add("Content-Type", type).add("Cache-Control", "no-store").addAll(more),
+                body);
     }
 
     /** Sends a head without a body. */

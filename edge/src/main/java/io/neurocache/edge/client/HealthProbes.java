@@ -121,11 +121,6 @@ final class HealthProbes {
         }
 
         @Override
-        public void interim(ResponseHead head) {
-            // Irrelevant for health.
-        }
-
-        @Override
         public void head(ResponseHead head, long bodyLength) {
             status = head.status();
         }
@@ -156,11 +151,6 @@ final class HealthProbes {
             if (hasPath) {
                 tracker.probeFailed(address);
             }
-        }
-
-        @Override
-        public void writable() {
-            // A GET has no body to write.
         }
     }
 }

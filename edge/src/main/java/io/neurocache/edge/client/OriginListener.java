@@ -11,7 +11,7 @@ import io.neurocache.edge.http.ResponseHead;
  */
 public interface OriginListener {
     /** An interim response (1xx except 101). */
-    void interim(ResponseHead head);
+    default void interim(ResponseHead head) {}
 
     /**
      * The status and header fields of the final response, already validated. Hop-by-hop fields are
@@ -33,5 +33,5 @@ public interface OriginListener {
     void failed(OriginFailure failure);
 
     /** The call became writable again after {@link OriginCall#isWritable} was false. */
-    void writable();
+    default void writable() {}
 }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.exchange;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeMap;
 import io.neurocache.edge.config.FieldChanges;
@@ -171,13 +172,24 @@ public interface Exchange {
     /** Releases bytes that {@link #hold} has accepted, before the end of the exchange. */
     default void release(long bytes) {}
 
+    /** Sends a whole response, and adds its {@code Content-Length}. HEAD gets no body. */
+    default void send(int status, Fields.Builder fields, byte[] body) {
+        boolean bodyFollows = body.length > 0 && !request().method().equals("HEAD");
+        fields.add("Content-Length", Integer.toString(body.length));
+        respond(new ResponseHead(status, fields.build()), Unpooled.EMPTY_BUFFER, bodyFollows);
+        if (bodyFollows) {
+            writeBody(Unpooled.wrappedBuffer(body));
+            finish(Fields.EMPTY);
+        }
+    }
+
     /** Replaces the listener. There is one at a time. */
     void setListener(Listener listener);
 
     /** Receives events of an exchange's response. */
     interface Listener {
         /** The exchange became writable again after {@link Exchange#isWritable} was false. */
-        void writable();
+        default void writable() {}
 
         /**
          * The exchange ended. {@code complete} is true if the whole response was passed to the

@@ -630,11 +630,6 @@ final class Fill implements OriginListener {
         }
     }
 
-    @Override
-    public void writable() {
-        // A fill's request has no body.
-    }
-
     // ---- The end.
 
     /**

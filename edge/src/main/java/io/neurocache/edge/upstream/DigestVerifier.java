@@ -151,9 +151,4 @@ public final class DigestVerifier implements OriginListener {
     public void failed(OriginFailure failure) {
         listener.failed(failure);
     }
-
-    @Override
-    public void writable() {
-        listener.writable();
-    }
 }

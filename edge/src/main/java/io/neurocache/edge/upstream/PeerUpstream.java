@@ -213,11 +213,6 @@ final class PeerUpstream implements Upstream {
             call.selector().counters().peerFailures.increment();
             listener.failed(failure);
         }
-
-        @Override
-        public void writable() {
-            listener.writable();
-        }
     }
 
     /** A head and a short body that are buffered until they are verified. */

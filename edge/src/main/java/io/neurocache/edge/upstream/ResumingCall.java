@@ -349,9 +349,5 @@ public final class ResumingCall implements BodylessCall {
                 sourceFailed(failure);
             }
         }
-
-        /** Does nothing: the request has no body. */
-        @Override
-        public void writable() {}
     }
 }

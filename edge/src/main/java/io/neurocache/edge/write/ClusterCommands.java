@@ -156,7 +156,8 @@ final class ClusterCommands {
                     switch (outcome) {
                         case Outcome.Done _ ->
                                 syntheticResponses.json(exchange, 200, json(index, List.of()));
-                        case Outcome.Pending pending -> respondPending(exchange, pending);
+                        case Outcome.Pending pending ->
+                                respondPending(exchange, pending, Fields.EMPTY);
                         case Outcome.Unknown unknown
                                 when unknown.reason() == Cluster.Reason.REJECTED ->
                                 syntheticResponses.text(exchange, 404, "There is no such purge.");
@@ -179,12 +180,16 @@ final class ClusterCommands {
         };
     }
 
-    /** Responds 202 with the nodes that may still serve what a purge or PUT has replaced. */
-    void respondPending(Exchange exchange, Outcome.Pending pending) {
-        respondPending(exchange, pending, Fields.EMPTY);
+    /** Responds to a purge that is pending or has failed; otherwise lets the caller respond. */
+    void respond(Exchange exchange, Outcome outcome, Consumer<Outcome.Done> confirmed) {
+        switch (outcome) {
+            case Outcome.Done done -> confirmed.accept(done);
+            case Outcome.Pending pending -> respondPending(exchange, pending, Fields.EMPTY);
+            case Outcome.Unknown unknown -> respondUnconfirmed(exchange, unknown);
+        }
     }
 
-    /** Does the same with additional fields. */
+    /** Responds 202 with the nodes that may still serve what a purge or PUT has replaced. */
     void respondPending(Exchange exchange, Outcome.Pending pending, Fields more) {
         // Where no node serves after its lease, the question for uploads has the same answer.
         boolean isUpload =

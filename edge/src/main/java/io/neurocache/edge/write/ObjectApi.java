@@ -2,11 +2,13 @@ package io.neurocache.edge.write;
 
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.context.EdgeContext;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UploadStep;
@@ -18,6 +20,9 @@ import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.upstream.UpstreamSelector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +32,9 @@ import java.util.function.Supplier;
  * <p>Safe from any event loop; each exchange is handled on its own.
  */
 public final class ObjectApi {
+    /** The maximum length of the body of a purge. */
+    static final int MAX_PURGE_BYTES = 1024 * 1024;
+
     private final Shared shared;
 
     /**
@@ -100,14 +108,102 @@ public final class ObjectApi {
         new UploadCopies(shared, exchange.eventLoop(), key, step.version()).handle(exchange, step);
     }
 
-    /** Handles {@code DELETE /cache/{key}}. */
+    /**
+     * Handles {@code DELETE /cache/{key}}, at once or after other writes of the key. When the
+     * client gets 204 or 404, no edge serves the object anymore.
+     */
     public void delete(Exchange exchange, String key) {
-        DeleteHandler.start(shared, exchange, key);
+        WritePreconditions condition = new WritePreconditions(shared, exchange, key);
+        Runnable locked =
+                () -> {
+                    if (condition.holds()) {
+                        shared.commands()
+                                .delete(exchange, key, outcome -> deleted(exchange, key, outcome));
+                    } else {
+                        shared.keyLocks().unlock(key);
+                        shared.responses().preconditionFailed(exchange);
+                    }
+                };
+        if (!shared.keyLocks().lock(key, condition.lockMode(), exchange::execute, locked)) {
+            shared.responses().overloaded(exchange);
+        }
     }
 
-    /** Handles {@code POST /purge}. */
+    private void deleted(Exchange exchange, String key, Cluster.Outcome outcome) {
+        shared.keyLocks().unlock(key);
+        Consumer<Cluster.Outcome.Done> confirmed =
+                done -> {
+                    if (done.isFound()) {
+                        shared.responses().empty(exchange, 204, Fields.EMPTY);
+                    } else {
+                        shared.responses().text(exchange, 404, "No such object is cached.");
+                    }
+                };
+        shared.commands().respond(exchange, outcome, confirmed);
+    }
+
+    /**
+     * Handles {@code POST /purge}. When the client gets 200, no edge serves the purged objects
+     * anymore.
+     */
     public void purge(Exchange exchange) {
-        PurgeHandler.start(shared, exchange);
+        if (!exchange.request().method().equals("POST")) {
+            shared.responses().text(exchange, 405, "Use POST.", Fields.of("Allow", "POST"));
+            return;
+        }
+        String tooLarge = "The body is larger than the limit of " + MAX_PURGE_BYTES + " bytes.";
+        BodyAggregator.collect(
+                exchange,
+                MAX_PURGE_BYTES,
+                body -> purge(exchange, body),
+                () -> shared.responses().text(exchange, 413, tooLarge));
+    }
+
+    private void purge(Exchange exchange, byte[] body) {
+        switch (PurgeBody.read(body)) {
+            case PurgeBody.Result.Accepted purge -> purge(exchange, purge);
+            case PurgeBody.Result.Rejected(String message) ->
+                    shared.responses().text(exchange, 400, message);
+        }
+    }
+
+    private void purge(Exchange exchange, PurgeBody.Result.Accepted purge) {
+        NameParser parser = shared.names().get();
+        List<String> names = new ArrayList<>();
+        for (String name : purge.names()) {
+            try {
+                names.addAll(
+                        switch (purge.target()) {
+                            case KEYS -> parser.parse(name);
+                            case PREFIX -> parser.parsePrefix(name);
+                            case TAGS, ALL -> List.of(name);
+                        });
+            } catch (IllegalArgumentException e) {
+                String text =
+                        "Nothing was purged, because of \""
+                                + PurgeBody.printable(name)
+                                + "\": "
+                                + e.getMessage()
+                                + ".";
+                shared.responses().text(exchange, 400, text);
+                return;
+            }
+        }
+        // Edges only look for the objects of keys, so other purges cannot report a find.
+        boolean isOfKeys = purge.target() == Purge.Target.KEYS;
+        Consumer<Cluster.Outcome.Done> confirmed =
+                done -> {
+                    String found = isOfKeys ? ",\"found\":" + done.isFound() : "";
+                    shared.responses()
+                            .json(exchange, 200, "{\"index\":" + done.index() + found + "}");
+                };
+        ClusterCommands commands = shared.commands();
+        commands.purge(
+                exchange,
+                purge.target(),
+                names,
+                purge.isSoft(),
+                outcome -> commands.respond(exchange, outcome, confirmed));
     }
 
     /** Handles {@code GET /purge/{index}}. */

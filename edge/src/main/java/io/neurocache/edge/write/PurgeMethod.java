@@ -8,6 +8,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheTag;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,20 +58,10 @@ public final class PurgeMethod {
             shared.responses().text(exchange, 501, text);
             return;
         }
-        shared.commands()
-                .purge(
-                        exchange,
-                        purge,
-                        outcome -> {
-                            switch (outcome) {
-                                case Cluster.Outcome.Done _ ->
-                                        shared.responses().text(exchange, 200, "Purged.");
-                                case Cluster.Outcome.Pending pending ->
-                                        shared.commands().respondPending(exchange, pending);
-                                case Cluster.Outcome.Unknown unknown ->
-                                        shared.commands().respondUnconfirmed(exchange, unknown);
-                            }
-                        });
+        Consumer<Cluster.Outcome.Done> confirmed =
+                _ -> shared.responses().text(exchange, 200, "Purged.");
+        ClusterCommands commands = shared.commands();
+        commands.purge(exchange, purge, outcome -> commands.respond(exchange, outcome, confirmed));
     }
 
     /** Returns the purge that a request asks for; null if there is none like it. */

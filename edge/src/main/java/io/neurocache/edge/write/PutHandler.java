@@ -310,11 +310,6 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     @Override
-    public void writable() {
-        // The response is a small head without a body.
-    }
-
-    @Override
     public void closed(boolean complete) {
         abandonBody();
     }

@@ -177,12 +177,6 @@ final class UploadCopies {
         public void failed(OriginFailure failure) {
             done.accept(FAILED);
         }
-
-        @Override
-        public void interim(ResponseHead head) {}
-
-        @Override
-        public void writable() {}
     }
 
     /** Fetches and stages the upload on the second node. */
@@ -285,9 +279,6 @@ final class UploadCopies {
                 writer.abort();
             }
         }
-
-        @Override
-        public void interim(ResponseHead head) {}
 
         @Override
         public void writable() {}

@@ -393,7 +393,7 @@ class PurgeHandlerTest {
             HttpResponse<String> wrongMethod = rig.get("/purge");
             assertEquals(405, wrongMethod.statusCode());
             assertEquals("POST", wrongMethod.headers().firstValue("Allow").orElse(""));
-            String large = " ".repeat(PurgeHandler.MAX_BODY_BYTES + 1);
+            String large = " ".repeat(ObjectApi.MAX_PURGE_BYTES + 1);
             assertEquals(413, rig.send("POST", "/purge", large).statusCode());
             assertEquals(0, rig.edge().counters().purgesApplied.sum());
             assertEquals(0, origin.requests(), "the path is the node's own");

@@ -45,21 +45,8 @@ final class Responses {
 
     /** Sends a body with these fields, {@code Date} and {@code Content-Length}. */
     void send(Exchange exchange, int status, Fields extraFields, byte[] body) {
-        Fields fields =
-                Fields.of(
-                                "Date",
-                                HttpDate.format(clock.millis()),
-                                "Content-Length",
-                                Integer.toString(body.length))
-                        .toBuilder()
-                        .addAll(extraFields)
-                        .build();
-        boolean hasBody = body.length > 0 && !exchange.request().method().equals("HEAD");
-        exchange.respond(new ResponseHead(status, fields), Unpooled.EMPTY_BUFFER, hasBody);
-        if (hasBody) {
-            exchange.writeBody(Unpooled.wrappedBuffer(body));
-            exchange.finish(Fields.EMPTY);
-        }
+        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
+        exchange.send(status, fields.addAll(extraFields), body);
     }
 
     /** Sends a response without a body. */
