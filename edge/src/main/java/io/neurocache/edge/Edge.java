@@ -42,8 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A caching HTTP edge: the slab, the cache and the HTTP servers, started and stopped together.
  *
- * <p>Thread-safe. Must not be opened, drained or closed from one of its own event loops, which
- * would deadlock.
+ * <p>Must not be opened, drained or closed from one of its own event loops, which would deadlock.
  */
 public final class Edge extends EdgeCore {
     private final EdgeConfig config;

@@ -10,8 +10,6 @@ import java.nio.file.Path;
  * The settings an edge starts with. Routes and certificates can be replaced while it runs; the rest
  * needs a restart.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param listen the address of the TCP and UDP port; port 0 picks any free one
  * @param certificates where the TLS certificate comes from
  * @param token authorizes remote clients to write and to use the operator pages

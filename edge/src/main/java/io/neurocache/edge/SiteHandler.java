@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Handles requests on a public listener. Only the hosts of sites are served, all paths belong to
- * them, and http is redirected to https. Safe from any event loop.
+ * them, and http is redirected to https.
  */
 final class SiteHandler implements ExchangeHandler {
     /** Certificate authorities request these paths over http (RFC 8555 §8.3). */

@@ -1,2 +1,6 @@
-/** The HTTP edge: assembles its parts and dispatches requests. */
+/**
+ * The HTTP edge: assembles its parts and dispatches requests.
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
+ */
 package io.neurocache.edge;

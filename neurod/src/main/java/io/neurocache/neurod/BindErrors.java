@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why a port could not be bound. Stateless; safe from any thread. */
+/** Explains why a port could not be bound. */
 final class BindErrors {
     private static final int MAX_CAUSES = 8;
 

@@ -91,7 +91,6 @@ public final class DataDirectory implements AutoCloseable {
         return path.resolve("values");
     }
 
-    /** Returns the directory of the slab. */
     public Path slab() {
         return path.resolve("slab");
     }

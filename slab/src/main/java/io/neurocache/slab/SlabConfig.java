@@ -35,7 +35,6 @@ public record SlabConfig(
     /** The default verify interval. */
     public static final Duration DEFAULT_VERIFY_INTERVAL = Duration.ofSeconds(60);
 
-    /** Checks the ranges. */
     public SlabConfig {
         Check.argument(
                 sizeBytes >= MIN_SIZE_BYTES && sizeBytes <= MAX_SIZE_BYTES,

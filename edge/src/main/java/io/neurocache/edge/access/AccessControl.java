@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A browser has a session or the privilege of this host only under the {@link DashboardHosts},
  * and pages of other sites may only link to the dashboard.
- *
- * <p>Safe from any thread.
  */
 public final class AccessControl {
     private static final String BEARER = "bearer ";

@@ -8,7 +8,7 @@ import java.util.Arrays;
 /**
  * The secret that authorizes remote clients to write to the cache and to use the operator pages.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 public final class AccessToken {
     /** The minimum length: 128 bits in base64url. */

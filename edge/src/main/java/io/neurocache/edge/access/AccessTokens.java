@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tokens that a node accepts: its own, which may do everything, and those of the cluster, of
  * which it knows only the hashes.
- *
- * <p>Safe from any thread.
  */
 public final class AccessTokens {
     /** Stands for the node's own token. */

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the field {@value SessionCookie#KEY_FIELD}.
  *
  * <p>Keeps at most {@value #MAX_SESSIONS} sessions and drops the oldest first. A session expires
- * after 12 hours, ends when its token is revoked, and does not survive a restart. Safe from any
- * thread.
+ * after 12 hours, ends when its token is revoked, and does not survive a restart.
  */
 public final class BrowserSessions {
     static final int MAX_SESSIONS = 64;

@@ -6,7 +6,7 @@ import io.neurocache.edge.config.Routes;
  * The hosts under which a browser may use the node's API. Browsers let a page do everything that
  * other pages of the same host and port may do: send their requests, open them in a window, read
  * their storage, replace them by a service worker. So the dashboard is only safe under a host for
- * which the node serves no content of an origin. Immutable; safe from any thread.
+ * which the node serves no content of an origin. Immutable.
  */
 public final class DashboardHosts {
     /** The start of the hosts that only routes which name them apply to. */

@@ -5,7 +5,7 @@ import io.neurocache.edge.rules.Reuse;
 
 /**
  * What to do with a request that found a stored response, given the rules of HTTP, the active
- * purges and the lease. Pure functions; safe from any thread.
+ * purges and the lease. Pure functions.
  */
 enum HitDecision {
     /** Serve it. */

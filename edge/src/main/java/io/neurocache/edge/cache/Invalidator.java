@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
  * <p>Anyone may send such requests, and a purge is an entry in the cluster's log. So there is at
  * most one purge per second, and only for objects that are known to be cached. Keys wait until a
  * purge of them is committed.
- *
- * <p>Safe from any event loop.
  */
 final class Invalidator {
     private static final Logger LOG = LoggerFactory.getLogger(Invalidator.class);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches objects before anyone requests them, a few at a time. Objects that stay fresh for a while
- * are skipped; those that expire soon are validated. Safe from any thread.
+ * are skipped; those that expire soon are validated.
  *
  * <p>An object is named by its key under /cache/, or as {@code https://host/path?query} for a site
  * behind the edge.

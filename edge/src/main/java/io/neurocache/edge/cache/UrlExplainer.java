@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the edge knows of a URL. Never sends a request. Safe from any thread. */
+/** Collects what the edge knows of a URL. Never sends a request. */
 public final class UrlExplainer {
 
     private final Cache cache;

@@ -8,7 +8,6 @@ public final class BufferBudget {
     private final long max;
     private final AtomicLong used = new AtomicLong();
 
-    /** Creates an empty budget. */
     public BufferBudget(long max) {
         this.max = max;
     }

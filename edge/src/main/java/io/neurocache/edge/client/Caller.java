@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client for which a request is sent to an origin. Immutable.
+ * The client for which a request is sent to an origin.
  *
  * @param client its key in a {@link Budget}
  * @param login identifies its connection if it {@linkplain #authenticatesConnection authenticates

@@ -3,7 +3,7 @@ package io.neurocache.edge.client;
 import io.neurocache.edge.client.OriginFailure.Kind;
 
 /**
- * How an attempt to send a request to one address failed. Immutable.
+ * How an attempt to send a request to one address failed.
  *
  * @param requestSent whether the whole head was sent; otherwise the origin cannot have started to
  *     process the request

@@ -29,8 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP/1.1 connection to an origin, as the last handler of its channel. Confined to the event
- * loop.
+ * An HTTP/1.1 connection to an origin, as the last handler of its channel.
  *
  * <pre>
  *   from    to      cause

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The options of an {@link OriginPool}. Immutable: safe from any thread.
+ * The options of an {@link OriginPool}.
  *
  * @param pooling limits on connections
  * @param limits limits on responses
@@ -15,7 +15,6 @@ import java.util.List;
  *     read when the first origin with TLS is used
  */
 public record OriginOptions(Pooling pooling, Limits limits, Health health, List<Path> authorities) {
-    /** Copies the list. */
     public OriginOptions {
         authorities = List.copyOf(authorities);
     }
@@ -64,7 +63,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
             Duration waitTimeout,
             Duration idleTimeout,
             Duration maxAge) {
-        /** Checks the ranges. */
         public Pooling {
             Check.argument(maxConnections >= 1, "maxConnections must be at least 1");
             Check.argument(maxIdle >= 0, "maxIdle must not be negative");
@@ -97,7 +95,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
      * @param maxInterim number of interim responses
      */
     public record Limits(int maxHeadBytes, int maxFields, int maxInterim) {
-        /** Checks the ranges. */
         public Limits {
             Check.argument(maxHeadBytes >= 256, "maxHeadBytes must be at least 256");
             Check.argument(maxFields >= 1, "maxFields must be at least 1");
@@ -128,7 +125,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
             Duration probeInterval,
             Duration probeWhileUsedWithin,
             Duration pingAfter) {
-        /** Checks the ranges. */
         public Health {
             Check.argument(firstPenalty.isPositive(), "firstPenalty must be positive");
             Check.argument(

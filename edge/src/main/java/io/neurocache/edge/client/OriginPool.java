@@ -140,7 +140,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         return balancer.load(address);
     }
 
-    /** Returns the counters of this pool. */
     public PoolCounters counters() {
         return connections.counters;
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Corrects redirects to the port of an origin, which clients cannot reach. nginx, for example,
  * redirects from {@code /docs} to {@code http://HOST:PORT/docs/}, with the client's host but its
- * own port. Stateless: safe from any thread.
+ * own port.
  */
 final class OriginRedirect {
     private static final String HTTP = "http://";

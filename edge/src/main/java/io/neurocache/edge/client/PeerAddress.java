@@ -6,7 +6,7 @@ import io.neurocache.edge.tls.KeyFingerprint;
 import java.util.Set;
 
 /**
- * The address of a peer, with the keys that identify it. Immutable: safe from any thread.
+ * The address of a peer, with the keys that identify it.
  *
  * <p>Two addresses with different keys are different peers and never share a connection.
  *
@@ -15,7 +15,6 @@ import java.util.Set;
  * @param accepted the accepted keys; at least one, two while a key is being rotated
  */
 public record PeerAddress(String host, int port, Set<KeyFingerprint> accepted) {
-    /** Checks the address and copies the set. */
     public PeerAddress {
         host = new HostPort(host, port).host();
         Check.argument(port >= 1, "the port of a peer must be at least 1");

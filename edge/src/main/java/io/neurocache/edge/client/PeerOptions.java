@@ -4,7 +4,7 @@ import io.neurocache.base.Check;
 import java.time.Duration;
 
 /**
- * The options of a {@link PeerPool}. Immutable: safe from any thread.
+ * The options of a {@link PeerPool}.
  *
  * @param limits limits on calls and connections
  * @param times timeouts
@@ -43,7 +43,6 @@ public record PeerOptions(Limits limits, Times times, BackOff backOff) {
      *     OVERLOADED}
      */
     public record Limits(int maxStreams, int maxWaiting, int maxConnections) {
-        /** Checks the ranges. */
         public Limits {
             Check.argument(maxStreams >= 1, "maxStreams must be at least 1");
             Check.argument(maxWaiting >= 1, "maxWaiting must be at least 1");
@@ -75,7 +74,6 @@ public record PeerOptions(Limits limits, Times times, BackOff backOff) {
             Duration stall,
             Duration silence,
             Duration idle) {
-        /** Checks the ranges. */
         public Times {
             Check.argument(connect.isPositive(), "connect must be positive");
             Check.argument(waiting.isPositive(), "waiting must be positive");
@@ -109,7 +107,6 @@ public record PeerOptions(Limits limits, Times times, BackOff backOff) {
      * @param max the maximum back-off
      */
     public record BackOff(Duration first, Duration max) {
-        /** Checks the ranges. */
         public BackOff {
             Check.argument(first.isPositive(), "first must be positive");
             Check.argument(max.compareTo(first) >= 0, "max must not be less than first");

@@ -163,7 +163,6 @@ public final class PeerPool implements PeerClient, AutoCloseable {
         return tracker;
     }
 
-    /** Returns the counters of this pool. */
     public PoolCounters counters() {
         return connections.counters;
     }

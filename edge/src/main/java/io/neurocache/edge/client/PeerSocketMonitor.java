@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Monitors the UDP socket of a connection below QUIC: when datagrams arrive, and whether the peer's
  * host refuses datagrams (ICMP "port unreachable"), which QUIC itself would treat as packet loss.
- * Confined to the event loop.
  */
 final class PeerSocketMonitor extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocketMonitor.class);

@@ -2,7 +2,9 @@ package io.neurocache.edge.client;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** The connections of a pool. {@link OriginStats} has the results of calls. */
+/**
+ * The connections of a pool. {@link OriginStats} has the results of calls. Safe from any thread.
+ */
 public final class PoolCounters {
     /** Connections opened, including TLS handshakes. */
     public final LongAdder connects = new LongAdder();

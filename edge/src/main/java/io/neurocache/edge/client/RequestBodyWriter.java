@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.neurocache.edge.http.Fields;
 
 /**
- * Writes the body of one request with its framing. Confined to the event loop.
+ * Writes the body of one request with its framing.
  *
  * <p>The caller must not exceed the announced length: the next byte would be the start of another
  * request.

@@ -8,10 +8,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.Locale;
 
-/**
- * Encodes field sections of HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1, RFC 9114 §4.3.1).
- * Stateless: safe from any thread.
- */
+/** Encodes field sections of HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1, RFC 9114 §4.3.1). */
 final class RequestSection {
     private static final AsciiString METHOD = AsciiString.cached(":method");
     private static final AsciiString SCHEME = AsciiString.cached(":scheme");

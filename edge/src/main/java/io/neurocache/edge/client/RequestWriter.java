@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Encodes requests in HTTP/1.1 syntax (RFC 9112 §3). Stateless: safe from any thread.
+ * Encodes requests in HTTP/1.1 syntax (RFC 9112 §3).
  *
  * <p>Everything that could split a line or the request line is rejected here, whatever was checked
  * before: fields of HTTP/2 and HTTP/3 are not lines, and a CR LF in one would start a second

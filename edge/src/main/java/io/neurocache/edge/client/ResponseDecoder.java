@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * A response decoder that rejects what Netty would repair, and shows its connection all bytes
- * before decoding them. Confined to the event loop.
+ * before decoding them.
  */
 final class ResponseDecoder extends HttpResponseDecoder {
     /** A status line, or the line with the size and extensions of a chunk. */

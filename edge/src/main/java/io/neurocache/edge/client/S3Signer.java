@@ -17,8 +17,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs requests for objects in private S3-compatible buckets (AWS Signature Version 4). Stateless:
- * safe from any thread.
+ * Signs requests for objects in private S3-compatible buckets (AWS Signature Version 4).
  *
  * <p>Visitors get to read objects and nothing else. Only GET and HEAD are signed, and only without
  * a query and with a key, because {@code /bucket/} and {@code ?acl} return what is not public.

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that nothing happens on a connection. Confined to the event loop.
+ * Notices that nothing happens on a connection.
  *
  * <p>Progress costs one store. The timer runs once per period, whatever happens in between.
  */

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Checks the response on an HTTP/2 or HTTP/3 stream, and passes it on (RFC 9113 §8.1, RFC 9114
- * §4.1). Confined to the event loop.
+ * §4.1).
  *
  * <pre>
  *   from   to        cause

@@ -7,8 +7,7 @@ import java.util.Collection;
  * 64-bit hashes of keys and tags. If two names have the same hash, a purge of one also covers the
  * other, which costs a fetch and is never wrong.
  *
- * <p>The hashes are stored with the objects, so they must never change. Stateless; safe from any
- * thread.
+ * <p>The hashes are stored with the objects, so they must never change.
  */
 public final class NameHashes {
     private static final long OFFSET = 0xcbf29ce484222325L;

@@ -6,8 +6,6 @@ import java.util.List;
 /**
  * A purge: no response that was requested before it may be used anymore.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param target what the names are
  * @param names keys, one prefix of keys, or tags; empty for everything
  * @param isSoft whether covered responses become stale instead of being removed, so that they may

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
  * The tags of a response as sorted hashes ({@link NameHashes#tag}), in the slab and between peers.
  *
  * <p>In the slab, more than {@value #MAX_FEW} hashes are preceded by a digest of them all, under
- * which {@link ActivePurges} remembers their purges. Stateless; safe from any thread.
+ * which {@link ActivePurges} remembers their purges.
  */
 public final class TagHashes {
     /** The field in which a peer sends the hashes, because it may no longer have the tags. */

@@ -3,5 +3,7 @@
  * and the lease that an edge needs to serve from its cache.
  *
  * <p>Only decisions, without clocks, threads or sockets, so that a simulator can run them.
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
  */
 package io.neurocache.edge.coherence;

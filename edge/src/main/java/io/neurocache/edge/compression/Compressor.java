@@ -30,8 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * Compresses each compressible response once, after it has been stored. A thread with low priority
  * writes the response to the slab again, followed by its compressed copies, and puts it in place of
  * the old one. The data is streamed, so that the heap holds only a few buffers.
- *
- * <p>Safe from any thread.
  */
 public final class Compressor implements AutoCloseable {
     /** Further responses are compressed after their next hit. */

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Writes {@code dcb}, Brotli with a dictionary (RFC 9842 §4). Stateless; safe from any thread. */
+/** Writes {@code dcb}, Brotli with a dictionary (RFC 9842 §4). */
 final class DictionaryEncoder {
     private static final byte[] MAGIC = {(byte) 0xff, 'D', 'C', 'B'};
     private static final int HEADER_BYTES = MAGIC.length + 32;

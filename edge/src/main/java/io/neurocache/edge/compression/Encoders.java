@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the encoders. Brotli needs a native library; where that cannot be loaded, gzip remains. The
- * first call loads it. Safe from any thread.
+ * first call loads it.
  */
 final class Encoders {
     private static final Logger LOG = LoggerFactory.getLogger(Encoders.class);

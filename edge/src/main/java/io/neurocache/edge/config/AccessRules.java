@@ -10,8 +10,6 @@ import java.util.regex.Pattern;
 /**
  * Who may use a route: the restrictions of all its rules.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param allow lists of addresses; a client must be on each of them
  * @param deny lists of addresses that may not, even if they are allowed
  * @param users passwords by user name, hashed with SHA-crypt; a client must be in each map

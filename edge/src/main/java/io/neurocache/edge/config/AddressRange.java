@@ -6,8 +6,6 @@ import java.util.List;
 /**
  * An IP address range such as {@code 10.0.0.0/8}, or a single address.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param first any address of the range
  * @param bits the length of the common prefix, from 0 to the length of the address
  */

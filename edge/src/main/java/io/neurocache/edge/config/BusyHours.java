@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A time of the day when origins are slow or cannot be reached, such as during a backup. Immutable.
+ * A time of the day when origins are slow or cannot be reached, such as during a backup.
  *
  * @param start in the time zone of the node
  * @param end another time; on the next day if it is earlier than the start

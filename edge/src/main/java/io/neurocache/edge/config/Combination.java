@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So a further rule can only remove a restriction by naming it.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 final class Combination {
     /** Keys that only act between the client and the cache. */

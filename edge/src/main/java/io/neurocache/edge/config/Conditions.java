@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * What a rule requires of a request besides its path. All conditions must hold.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 public final class Conditions {
     /** No conditions. */

@@ -9,7 +9,7 @@ import java.util.StringJoiner;
  * Removes all cookies but those with some names. Names count as they are written, so a cookie that
  * an application reads under another name never passes in its place.
  *
- * <p>Immutable; safe from any thread. Takes linear time.
+ * <p>Takes linear time.
  *
  * @param names the patterns of those that pass
  */

@@ -12,8 +12,6 @@ import java.util.stream.Stream;
 /**
  * Header fields that a route sets or removes.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param names the fields to remove, including those that are set
  * @param added the lines that replace them
  */

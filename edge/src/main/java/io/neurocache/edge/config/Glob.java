@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * match reads each character of the key once. The cost is the length of the key times the number of
  * 64-bit words that hold the states. Patterns of up to 64 states match without allocating.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 public final class Glob {
     /** The longest pattern accepted, in characters. */

@@ -19,7 +19,7 @@ import java.util.List;
  * three states, so that once a segment has begun only a slash ends it: {@code skip} (leads to the
  * loop, or past everything), the loop, and the slash.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 final class GlobAutomaton {
     /**

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * One element of a pattern without braces: consumes one character, or loops.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 sealed interface GlobElement {
 

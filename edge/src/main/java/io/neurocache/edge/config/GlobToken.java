@@ -8,7 +8,7 @@ import java.util.List;
  * change the meaning of the tokens next to it: in <code>{a/,}**</code>{@code /b} the stars start a
  * segment in both cases.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 sealed interface GlobToken {
     /** The maximum number of plain patterns that the braces of one pattern expand to. */

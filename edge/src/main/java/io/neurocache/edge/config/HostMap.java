@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Values by host name. An exact name wins over a wildcard: {@code *.example.com} stands for one
  * label before {@code example.com}, not for the bare domain.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 public final class HostMap<T> {
     private final Map<String, T> values = new LinkedHashMap<>();

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A host name or literal IP address, and a port.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param host in lower case; an IPv6 address without brackets
  * @param port 0 to 65535; 0 binds any free port
  */

@@ -8,8 +8,6 @@ import java.util.List;
  * Decides which parts of a URL select the stored response. The origin gets the same URL without the
  * other parts, so that they cannot change what others get (cache poisoning).
  *
- * <p>Immutable; safe from any thread.
- *
  * @param parameters which parameters of the query are ignored: the last match counts. At most
  *     {@link #MAX_PARAMETERS}
  * @param sortsQuery whether the order of parameters with different names is ignored

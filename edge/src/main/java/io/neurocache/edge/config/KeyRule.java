@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * One way in which a configuration turns the URLs of a host into cache keys. It outlives the
- * configuration, because a rollback would serve the responses under these keys again. Immutable.
+ * configuration, because a rollback would serve the responses under these keys again.
  *
  * @param host as in {@link HostMap}; empty for all hosts
  * @param version a digest of all rules for that host's keys

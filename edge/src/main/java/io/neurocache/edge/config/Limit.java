@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A configurable limit of the edge, with its key, unit, default, range and a description of the
  * effect of low and high values. A request that exceeds a limit fails; the daemon keeps running.
- *
- * <p>Immutable; safe from any thread.
  */
 public enum Limit {
     MAX_HEADER(
@@ -149,7 +147,6 @@ public enum Limit {
         return key;
     }
 
-    /** Returns the unit. */
     public Unit unit() {
         return unit;
     }

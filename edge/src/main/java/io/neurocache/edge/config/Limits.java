@@ -7,8 +7,6 @@ import java.util.Map;
 /**
  * The values of all limits; {@link Limit} documents each of them.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param maxHeaderBytes {@link Limit#MAX_HEADER}
  * @param maxUriBytes {@link Limit#MAX_URI}
  * @param maxBodyBytes {@link Limit#MAX_BODY}

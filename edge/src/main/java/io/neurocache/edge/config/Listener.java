@@ -6,8 +6,6 @@ import java.util.List;
  * A port that serves HTTP: the node's own, or a public one of origins.yaml, all of whose paths
  * belong to the sites.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param address the address to listen on; port 0 picks a free port
  * @param scheme what visitors use there
  * @param publicPort the port that visitors use, if a proxy or NAT maps it; 0 if it is the same

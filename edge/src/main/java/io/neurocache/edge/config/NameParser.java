@@ -26,8 +26,6 @@ import java.util.stream.Stream;
  *   <tr><td>{@code a}, {@code /cache/a}<td>the object under {@code /cache/}, and that page of the only site
  * </table>
  *
- * <p>Immutable; safe from any thread.
- *
  * @param ports at which visitors reach the sites
  */
 public record NameParser(Routes routes, List<Integer> ports) {

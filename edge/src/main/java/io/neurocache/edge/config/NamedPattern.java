@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *       cookies, and semicolons between parameters.
  * </ul>
  *
- * <p>Immutable; safe from any thread. Takes linear time.
+ * <p>Takes linear time.
  *
  * @param value null for any
  */

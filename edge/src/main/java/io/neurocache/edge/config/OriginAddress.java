@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The address of an origin server: scheme, host and port, and the path below which it has the site.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param tls whether the scheme is https
  * @param host in lower case; an IPv6 address without brackets
  * @param port 1 to 65535

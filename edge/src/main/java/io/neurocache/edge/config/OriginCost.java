@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What fetches from an origin cost. Immutable.
+ * What fetches from an origin cost.
  *
  * @param perGb price of a gigabyte (10^9 bytes) of responses, in any currency, as long as it is the
  *     same for all origins; finite, not negative
@@ -16,7 +16,6 @@ public record OriginCost(double perGb, double perMillionRequests, @Nullable Busy
     /** The origin charges nothing and is never busy. */
     public static final OriginCost NONE = new OriginCost(0, 0);
 
-    /** Checks the prices. */
     public OriginCost {
         Check.argument(perGb >= 0 && perGb < Double.POSITIVE_INFINITY, "invalid price");
         Check.argument(

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The addresses of an origin, with timeouts. Immutable: safe from any thread.
+ * The addresses of an origin, with timeouts.
  *
  * @param addresses in the order to try them; at least one
  * @param connectTimeout for DNS, TCP and TLS of one address together

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a route uses its origins.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param balance which origin gets a request
  * @param weights the share of each origin, from 1 to {@link #MAX_WEIGHT}; empty if all are equal
  * @param maxRequests how many requests one origin may have at a time; 0 for no limit
@@ -32,7 +30,6 @@ public record OriginRules(
     /** How long clients may wait by default. Enough for the usual long polls. */
     public static final Duration DEFAULT_HEAD_TIMEOUT = Duration.ofMinutes(10);
 
-    /** Checks the ranges. */
     public OriginRules {
         weights = List.copyOf(weights);
         for (int weight : weights) {

@@ -4,7 +4,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 
 /**
- * Where a route sends its clients. Immutable; safe from any thread.
+ * Where a route sends its clients.
  *
  * @param status 301, 302, 303, 307 or 308
  */

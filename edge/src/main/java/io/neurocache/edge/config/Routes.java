@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * All rules. Requests for the host of a site use the rules of that site, all others the general
  * ones.
  *
- * <p>Safe from any thread. A reload replaces everything.
+ * <p>A reload replaces everything.
  */
 public final class Routes {
     /** The maximum number of rules; each request walks a list. */

@@ -3,8 +3,6 @@ package io.neurocache.edge.config;
 /**
  * The region and credentials of a private S3-compatible bucket.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param region the region that signatures are for, such as {@code eu-central-1}
  * @param accessKey the public part of the credentials
  * @param secretKey the secret part

@@ -6,8 +6,6 @@ import java.util.Objects;
 /**
  * A site of origins.yaml: its hosts, and the rules that only requests for them use.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param hosts at least one, in lower case; {@code *.example.com} stands for one label
  * @param servesHttp whether http requests are served; otherwise they are redirected to https
  * @param needsClientCertificate whether only clients with a certificate are served

@@ -3,11 +3,7 @@ package io.neurocache.edge.config;
 import java.time.Duration;
 import java.util.Locale;
 
-/**
- * Parses and formats sizes such as {@code 512MiB} and durations such as {@code 30s}.
- *
- * <p>Safe from any thread.
- */
+/** Parses and formats sizes such as {@code 512MiB} and durations such as {@code 30s}. */
 public final class Units {
     private static final int MAX_DIGITS = 15;
     private static final long KIB = 1L << 10;

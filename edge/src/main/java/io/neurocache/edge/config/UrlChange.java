@@ -6,8 +6,6 @@ import io.neurocache.edge.http.UrlPath;
 /**
  * Replaces the path of a request, or only its literal start.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param start the start of the path that is replaced, decoded and with its leading slash;
  *     everything if the rest is not kept
  * @param to the replacement: a path or, for redirects, a URL

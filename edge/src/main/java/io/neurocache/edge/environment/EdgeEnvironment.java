@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * What the behavior of an edge depends on, apart from its sockets and its slab. Timers of requests
- * run on their event loops; all other background work runs on a {@link Worker}. Thread-safe.
+ * run on their event loops; all other background work runs on a {@link Worker}.
  */
 public interface EdgeEnvironment {
     /** Returns the environment of production. */
@@ -12,7 +12,6 @@ public interface EdgeEnvironment {
         return SystemEnvironment.INSTANCE;
     }
 
-    /** Returns the clock. */
     EdgeClock clock();
 
     /** Returns a generator for immediate use by the calling thread. It is not for secrets. */

@@ -5,7 +5,7 @@ import java.util.concurrent.Future;
 
 /**
  * Runs tasks in the background, one at a time. A task must not wait for time to pass or for another
- * task: it schedules its continuation instead. The owner limits how many tasks wait. Thread-safe.
+ * task: it schedules its continuation instead. The owner limits how many tasks wait.
  */
 public interface Worker extends Executor, AutoCloseable {
     /** Runs a task after a delay, unless it is canceled or the worker is closed by then. */

@@ -22,7 +22,6 @@ public final class ReadBuffer {
 
     private final Ring[] rings = new Ring[STRIPES];
 
-    /** Creates an empty buffer. */
     public ReadBuffer() {
         for (int i = 0; i < STRIPES; i++) {
             rings[i] = new Ring();

@@ -1,7 +1,7 @@
 package io.neurocache.edge.explain;
 
 /**
- * The last request for a URL whose origin sent no complete response. Immutable.
+ * The last request for a URL whose origin sent no complete response.
  *
  * @param timeMillis when it failed, in milliseconds since 1970
  * @param upstream the address that was tried last

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last response for a URL from its origin, and whether it may be stored. Immutable.
+ * The last response for a URL from its origin, and whether it may be stored.
  *
  * @param timeMillis when it arrived, in milliseconds since 1970
  * @param status 304 if it confirmed a stored response

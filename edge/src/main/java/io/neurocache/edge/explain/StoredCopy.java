@@ -4,7 +4,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.Freshness;
 
 /**
- * A response that this edge has stored. Immutable.
+ * A response that this edge has stored.
  *
  * @param fields those that affect caching, shortened
  * @param freshness with purges taken into account

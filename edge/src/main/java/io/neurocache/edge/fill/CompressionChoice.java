@@ -11,7 +11,6 @@ import io.neurocache.edge.store.StoredHead;
 
 /**
  * Whether a response will be compressed after it was stored, and what that changes in its head.
- * Immutable.
  *
  * @param selecting the fields that decide which requests it is for
  */

@@ -16,7 +16,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fill fetches, with the rules of its route. Immutable.
+ * What a fill fetches, with the rules of its route.
  *
  * @param client the request, and what an upstream may learn of it
  * @param origins those that have the object; null if only peers can have it

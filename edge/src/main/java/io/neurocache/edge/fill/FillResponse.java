@@ -17,11 +17,7 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.WriteResult;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A response while it is written to the slab and streamed to clients.
- *
- * <p>Confined to the fill's event loop.
- */
+/** A response while it is written to the slab and streamed to clients. */
 final class FillResponse {
     /** Deferred requests wait for bodies up to this size, and do not wait for longer ones. */
     private static final long SHORT_BYTES = 1024 * 1024;

@@ -7,7 +7,7 @@ import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.store.StoredHead;
 
 /**
- * A stored response that must be validated before it is served. Immutable.
+ * A stored response that must be validated before it is served.
  *
  * @param handle in the slab, with a reference that belongs to the owner of this record
  * @param head valid as long as that reference

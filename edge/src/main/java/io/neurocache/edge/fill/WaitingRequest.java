@@ -28,7 +28,6 @@ public interface WaitingRequest {
     /** Returns the request as the client sent it. */
     RequestHead head();
 
-    /** Returns the event loop of the request. */
     EventLoop eventLoop();
 
     /** Returns the number of the latest fill when the request arrived. */

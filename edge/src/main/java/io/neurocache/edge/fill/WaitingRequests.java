@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * get it if it may be shared; and deferred requests, which retry when the fill is over.
  *
  * <p>The memory budget limits their number: each has an exchange, and is removed when that ends.
- *
- * <p>Confined to the fill's event loop.
  */
 final class WaitingRequests {
     private final AtomicInteger total;

@@ -1,8 +1,8 @@
 package io.neurocache.edge.http;
 
 /**
- * The weights of content codings in Accept-Encoding (RFC 9110 §12.5.3). Stateless: safe from any
- * thread. Does not allocate, because hits use it.
+ * The weights of content codings in Accept-Encoding (RFC 9110 §12.5.3). Does not allocate, because
+ * hits use it.
  */
 public final class AcceptEncoding {
     /** The result for a coding that a request names neither itself nor by {@code *}. */

@@ -2,7 +2,7 @@ package io.neurocache.edge.http;
 
 /**
  * Validates and normalizes the authority of a request (RFC 9110 §4.2, RFC 3986 §3.2). Does not
- * resolve names. Stateless and safe from any thread; never throws on input.
+ * resolve names. Never throws on input.
  */
 public final class Authority {
 

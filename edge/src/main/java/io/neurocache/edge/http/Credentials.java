@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a request could carry a credential. Applications invent their own fields and
  * cookies for that, so no list of them is complete: everything counts that reaches the origin and
- * is not known to be harmless. Does not allocate. Stateless: safe from any thread.
+ * is not known to be harmless. Does not allocate.
  */
 public final class Credentials {
     /** What browsers, crawlers, package managers and proxies send without being told to. */

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the fields of any request or response (RFC 9110 §5, §8.6, RFC 9112 §6, RFC 9113 §8.2).
- * Stateless: safe from any thread.
  *
  * <p>Methods that return a string return the error, or null. Request smuggling exploits messages
  * that two parsers read differently, so everything ambiguous is rejected.

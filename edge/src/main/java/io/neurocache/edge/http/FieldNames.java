@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A set of names that are compared as CGI, WSGI and PHP do: in any case, and with all characters
  * besides letters and digits alike. For them, both {@code X-Real-IP} and {@code x_real_ip} are the
- * variable {@code HTTP_X_REAL_IP}. Lookups do not allocate. Immutable: safe from any thread.
+ * variable {@code HTTP_X_REAL_IP}. Lookups do not allocate. Immutable.
  */
 final class FieldNames {
     /** The names by their length. */

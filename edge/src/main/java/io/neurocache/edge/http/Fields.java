@@ -7,8 +7,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HTTP field lines in the order received, with names as spelled by the sender. Immutable: safe from
- * any thread.
+ * HTTP field lines in the order received, with names as spelled by the sender. Immutable.
  *
  * <p>Names are found by a linear, case-insensitive search. A head has about twenty lines, for which
  * building a hash table would cost more than it saves.

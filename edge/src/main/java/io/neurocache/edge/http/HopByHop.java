@@ -5,7 +5,6 @@ import java.util.Set;
 
 /**
  * Separates connection-specific (hop-by-hop) fields from those of the message (RFC 9110 §7.6.1).
- * Stateless: safe from any thread.
  */
 public final class HopByHop {
 

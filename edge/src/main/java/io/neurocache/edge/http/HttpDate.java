@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Parses and formats HTTP dates (RFC 9110 §5.6.7): the preferred format, and the two obsolete ones
- * that a recipient must accept. Stateless and safe from any thread; never throws on input.
+ * that a recipient must accept. Never throws on input.
  *
  * <p>Day, month and zone names are case-insensitive. The day name is not compared with the date,
  * because some senders get it wrong. Everything else must match exactly: a date that was guessed

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@code NeuroCache-Peer} field of a request from one edge to another, a Dictionary of
  * Structured Fields: {@code NeuroCache-Peer: member=2, ordered=17, origins=5}. Further members
- * describe the visitor. Immutable: safe from any thread.
+ * describe the visitor.
  *
  * <p>The server removes the field from requests of others ({@code ExchangeHandler.received}). So
  * wherever there is one, a peer has sent it.
@@ -57,7 +57,6 @@ public record PeerRequestInfo(
         return members.get(name) instanceof BooleanItem(boolean value) && value;
     }
 
-    /** Returns the value of the field. */
     public String fieldValue() {
         String field =
                 "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + routeIdentity;

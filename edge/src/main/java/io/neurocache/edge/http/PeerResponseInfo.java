@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@code NeuroCache-Peer} field of a response from one edge to another: {@code NeuroCache-Peer:
  * member=1, born=17, fetched}. A response without it does not contain the object but an error that
- * says why. Immutable: safe from any thread.
+ * says why.
  *
  * @param member the id of the responding edge
  * @param asOfIndex the log index that its edge had applied when it requested the object; {@link
@@ -62,7 +62,6 @@ public record PeerResponseInfo(
         return members.get(name) instanceof BooleanItem(boolean value) && value;
     }
 
-    /** Returns the value of the field. */
     public String fieldValue() {
         return "member="
                 + member

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The SHA-256 of a whole representation, as in the Repr-Digest field (RFC 9530 §3). The same for a
- * 200 and all 206 responses of an object. Immutable: safe from any thread.
+ * 200 and all 206 responses of an object.
  *
  * @param base64 the hash in padded Base64, 44 characters
  */

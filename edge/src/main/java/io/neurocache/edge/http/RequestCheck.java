@@ -4,8 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates requests strictly, whatever the HTTP version and the codec. Stateless and safe from any
- * thread; never throws on input.
+ * Validates requests strictly, whatever the HTTP version and the codec. Never throws on input.
  *
  * <p>An accepted request is unambiguous: it has one authority, one way to determine the end of its
  * content, and no bytes that another parser could take for a line end.

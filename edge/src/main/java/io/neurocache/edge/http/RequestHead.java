@@ -1,7 +1,7 @@
 package io.neurocache.edge.http;
 
 /**
- * The head of a request, independent of the HTTP version. Immutable: safe from any thread.
+ * The head of a request, independent of the HTTP version.
  *
  * <p>All strings are ISO-8859-1: each char is one byte on the wire, so values are forwarded
  * unchanged.

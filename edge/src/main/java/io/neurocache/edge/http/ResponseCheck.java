@@ -2,10 +2,7 @@ package io.neurocache.edge.http;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates responses of origins and peers. Stateless and safe from any thread; never throws on
- * input.
- */
+/** Validates responses of origins and peers. Never throws on input. */
 public final class ResponseCheck {
 
     private static final int SWITCHING_PROTOCOLS = 101;

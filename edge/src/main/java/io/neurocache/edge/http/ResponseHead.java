@@ -1,7 +1,7 @@
 package io.neurocache.edge.http;
 
 /**
- * The head of a response. Immutable: safe from any thread.
+ * The head of a response.
  *
  * @param status the status code, 100 to 999
  * @param fields the field lines

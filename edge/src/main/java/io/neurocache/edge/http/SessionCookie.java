@@ -4,7 +4,7 @@ import java.util.StringJoiner;
 
 /**
  * The cookie of a dashboard's session. Browsers send it to all paths and ports of a host, so it may
- * be in any request. Stateless; safe from any thread.
+ * be in any request.
  */
 public final class SessionCookie {
     /** The start of its name, which is different on each node. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The grammar that HTTP fields share (RFC 9110 §5.6): tokens, optional white space, lists, quoted
- * strings, decimal numbers. Stateless and safe from any thread; never throws on input.
+ * strings, decimal numbers. Never throws on input.
  */
 public final class Tokens {
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one edge wants from another for an upload, as further members of {@link PeerRequestInfo}:
- * {@code upload="PUBLISH", version=81, index=17}. Immutable: safe from any thread.
+ * {@code upload="PUBLISH", version=81, index=17}.
  *
  * @param version that of the staged upload; 0 for {@link Kind#READ}
  * @param index that of its log entry for {@link Kind#PUBLISH}, otherwise 0

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which fields of a client request are forwarded to an origin. A client must not be able to
  * influence what others get. So a request whose response may be shared has one normalized form: the
  * origin gets it ({@link #forSharedResponse}), and variants are selected by its values, byte for
- * byte ({@link #sharedValue}). docs/reference/http.md lists the fields with reasons. Stateless:
- * safe from any thread.
+ * byte ({@link #sharedValue}). docs/reference/http.md lists the fields with reasons.
  */
 public final class UpstreamFields {
     /**

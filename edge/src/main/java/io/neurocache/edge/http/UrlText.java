@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * Turns a URL, a request target or a cache key into text for people. Everything that logs, records
- * or lists one uses this. Stateless; safe from any thread.
+ * or lists one uses this.
  *
  * <p>It hides the user and password before a host, and the value of each parameter that has the
  * name of a secret, looks random, or contains such a parameter. Parameters may follow {@code ?},

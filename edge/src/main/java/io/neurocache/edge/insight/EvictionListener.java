@@ -2,7 +2,7 @@ package io.neurocache.edge.insight;
 
 /**
  * Receives evictions. Called by the thread that needs space, which may be an event loop, so
- * implementations must return immediately. Safe from any thread.
+ * implementations must return immediately.
  */
 public interface EvictionListener {
     /** Ignores all evictions. */

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * A report to the catalog: the latest state of some keys. Limited in the number and total length of
- * its keys. Confined to one thread.
+ * its keys.
  */
 final class Batch {
     /** Limits the size of a log entry if keys are long. */

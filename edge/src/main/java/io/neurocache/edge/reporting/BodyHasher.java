@@ -7,7 +7,6 @@ import java.util.zip.CRC32C;
 
 /**
  * Computes the SHA-256 of a body in steps. Holds a reference to the object until {@link #close}.
- * Confined to one thread.
  */
 final class BodyHasher implements AutoCloseable {
     /** Hashed in 1 to 2 ms, so that closing the reporter is not delayed. */

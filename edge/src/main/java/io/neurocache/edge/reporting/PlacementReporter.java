@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A batch that failed is retried with exponential backoff until it succeeds; later changes
  * follow in the next one. Bodies must be read for their digest, at a limited rate. Large bodies
  * have a queue and a rate limit of their own, so that they do not delay small ones.
- *
- * <p>Confined to the reporter's thread.
  */
 final class PlacementReporter {
     /** The time to collect keys for a batch. */

@@ -2,7 +2,7 @@ package io.neurocache.edge.reporting;
 
 /**
  * Limits the bytes that are read per second, with a burst. A read may exceed the limit; the next
- * one then waits until the excess is made up for. Confined to one thread.
+ * one then waits until the excess is made up for.
  */
 final class ReadRateLimiter {
     private static final long NANOS_A_SECOND = 1_000_000_000L;

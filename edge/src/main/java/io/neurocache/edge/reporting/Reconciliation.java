@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It reads this node's copy of the catalog, which must include everything that this edge has
  * reported. So it starts only some time after it was requested, and continues only while a lease
  * shows that the copy is up to date.
- *
- * <p>Confined to the reporter's thread.
  */
 final class Reconciliation {
     /** A node that is up to date after this time has applied all earlier reports. */

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * which is newer. Objects that are stored here but not in the catalog are reported again.
  *
  * <p>Only the latest reports are checked, up to a limit; {@link Reconciliation} finds the rest.
- * Confined to the reporter's thread.
  */
 final class ReportVerifier {
     /** Longer than a PUT takes to reach other edges, and than the lag of a current node. */

@@ -4,7 +4,6 @@ import java.util.Arrays;
 
 /**
  * Hits by object ID, for a limited number of IDs. Hits of other objects are lost while it is full.
- * Confined to one thread.
  */
 final class UsageCounts {
     static final int MAX_IDS = 16_384;

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an object is used here but the catalog does not list it here, its key is recorded as
  * changed. So objects in use are listed even if an earlier report was lost.
- *
- * <p>Confined to the reporter's thread.
  */
 final class UsageReporter {
     static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Range requests (RFC 9110 §14). Stateless and safe from any thread; never throws on input.
+ * Range requests (RFC 9110 §14). Never throws on input.
  *
  * <p>Many small or overlapping ranges can make a server send far more than the representation
  * (§17.15). So a request for more than {@link #MAX_RANGES} ranges gets the whole representation,
@@ -49,7 +49,6 @@ public final class ByteRanges {
 
     /** Two or more ranges, status 206 as multipart/byteranges, in the order to send them. */
     public record Multi(List<Single> parts) implements Selection {
-        /** Copies the list. */
         public Multi {
             parts = List.copyOf(parts);
         }

@@ -9,8 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses cache directives (RFC 9111 §5.2, RFC 5861, RFC 9213). Stateless and safe from any thread;
- * never throws on input.
+ * Parses cache directives (RFC 9111 §5.2, RFC 5861, RFC 9213). Never throws on input.
  *
  * <p>Unknown directives are ignored. If a known one is malformed or contradictory, the stricter
  * reading applies: an invalid lifetime is 0, and of two lifetimes the shorter one counts (§4.2.1).
@@ -75,7 +74,6 @@ public final class CacheControl {
             long staleIfError,
             boolean targeted) {
 
-        /** Copies the lists. */
         public Response {
             noCacheFields = List.copyOf(noCacheFields);
             privateFields = List.copyOf(privateFields);

@@ -10,8 +10,7 @@ import java.util.List;
  * Creates and interprets the keys of cached objects. There are two namespaces: pages of proxied
  * sites have their URL as key, {@code https://host/path?query}, and all other objects a text that
  * is not a URL. So a client that writes under {@code /cache/} cannot replace a page, and a Host
- * header cannot select a page of another site. Stateless and safe from any thread; never throws on
- * input.
+ * header cannot select a page of another site. Never throws on input.
  *
  * <p>A purge names a page without its scheme, {@code //host/path?query}, and covers both http and
  * https.

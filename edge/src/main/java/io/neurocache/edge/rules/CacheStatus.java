@@ -3,10 +3,7 @@ package io.neurocache.edge.rules;
 import io.neurocache.edge.http.Tokens;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How this cache handled a request, for the response field Cache-Status (RFC 9211). Immutable: safe
- * from any thread.
- */
+/** How this cache handled a request, for the response field Cache-Status (RFC 9211). Immutable. */
 public sealed interface CacheStatus {
 
     /** The name of the field. */

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * Parses the tags by which a response can be purged: Cache-Tag, separated by commas, Surrogate-Key,
  * separated by white space, and the fields that Magento, Drupal and FOSHttpCache send, separated by
- * either. Stateless and safe from any thread; never throws on input.
+ * either. Never throws on input.
  */
 public final class CacheTag {
 
@@ -42,7 +42,6 @@ public final class CacheTag {
      *     maximum. No purge could name them, so such a response must not be stored
      */
     public record Tags(List<String> tags, int dropped) {
-        /** Copies the list. */
         public Tags {
             tags = List.copyOf(tags);
         }

@@ -11,8 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which stored responses get compressed copies, and the fields of these copies. Stateless: safe
- * from any thread.
+ * Which stored responses get compressed copies, and the fields of these copies.
  *
  * <p>A copy is another representation of the same resource, so it has a strong entity tag of its
  * own: the origin's with the coding at the end, such as {@code "abc~br"}.

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Conditional requests (RFC 9110 §13): evaluates the preconditions of a client against a
  * representation, and creates those with which a cache validates at the origin (RFC 9111 §4.3).
- * Stateless: safe from any thread.
  */
 public final class Conditional {
 

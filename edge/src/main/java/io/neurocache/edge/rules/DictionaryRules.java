@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Shared dictionaries (RFC 9842) without configuration. The URLs of scripts and style sheets have a
  * hash or version in their name or query, such as {@code app.3f2a1.js} or {@code app.js?v=1}. A
  * browser keeps one version as the dictionary of {@code app.*.js}, and gets the next one as the
- * difference. Stateless: safe from any thread.
+ * difference.
  */
 public final class DictionaryRules {
     /** The ID of no dictionary. */

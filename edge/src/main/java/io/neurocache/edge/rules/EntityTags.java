@@ -4,8 +4,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 
 /**
- * Compares entity tags (RFC 9110 §8.8.3). Stateless and safe from any thread; never throws on
- * input.
+ * Compares entity tags (RFC 9110 §8.8.3). Never throws on input.
  *
  * <p>Tags are compared as sent, including quotes. So an invalid tag, such as one without quotes,
  * only equals itself.

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Updates stored responses after a validation (RFC 9111 §3.2, §4.3.3 to §4.3.5). Stateless: safe
- * from any thread.
- */
+/** Updates stored responses after a validation (RFC 9111 §3.2, §4.3.3 to §4.3.5). */
 public final class Freshening {
 
     /**

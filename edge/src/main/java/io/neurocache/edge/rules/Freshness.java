@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How long a stored response is fresh, and how long it may be served stale (RFC 9111 §4.2).
- * Computed once when the response is stored, so that a hit only needs the current time. Immutable:
- * safe from any thread.
+ * Computed once when the response is stored, so that a hit only needs the current time.
  *
  * @param responseTimeMillis when the head of the response arrived, in milliseconds since the epoch
  * @param correctedInitialAgeMillis its age at that time (§4.2.3)

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines what an unsafe request invalidates (RFC 9111 §4.4). Stateless: safe from any thread.
+ * Determines what an unsafe request invalidates (RFC 9111 §4.4).
  *
  * <p>Only targets with the request's own origin are returned, so that one site cannot invalidate
  * responses of another.

@@ -4,10 +4,7 @@ import io.neurocache.edge.http.Tokens;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Media types by file extension, for the formats that browsers use. Stateless: safe from any
- * thread.
- */
+/** Media types by file extension, for the formats that browsers use. */
 public final class MediaTypes {
     private static final Map<String, String> BY_EXTENSION =
             Map.ofEntries(

@@ -1,8 +1,7 @@
 package io.neurocache.edge.rules;
 
 /**
- * The two times from which RFC 9111 §4.2.3 computes the age of a response. Immutable: safe from any
- * thread.
+ * The two times from which RFC 9111 §4.2.3 computes the age of a response.
  *
  * @param requestTimeMillis when the request was sent, in milliseconds since the epoch
  * @param responseTimeMillis when the head of the response arrived; never before the request

@@ -1,8 +1,8 @@
 package io.neurocache.edge.rules;
 
 /**
- * Whether a stored response may be used for a matching request (RFC 9111 §4). Immutable and safe
- * from any thread. Decisions do not allocate.
+ * Whether a stored response may be used for a matching request (RFC 9111 §4). Immutable. Decisions
+ * do not allocate.
  */
 public sealed interface Reuse {
 

@@ -1,7 +1,7 @@
 package io.neurocache.edge.rules;
 
 /**
- * The operator's settings for using stored responses. Immutable: safe from any thread.
+ * The operator's settings for using stored responses.
  *
  * @param staleIfErrorSeconds how long a stale response may be served if the origin fails, unless
  *     the response says so itself; 0 for never

@@ -2,7 +2,7 @@ package io.neurocache.edge.rules;
 
 /**
  * How to respond when the origin fails to validate a stored response (RFC 5861 §4, RFC 9111 §4.2.4,
- * §4.3.3). Immutable: safe from any thread.
+ * §4.3.3). Immutable.
  */
 public sealed interface StaleIfError {
 

@@ -1,6 +1,6 @@
 package io.neurocache.edge.rules;
 
-/** Classifies status codes for caching. Stateless: safe from any thread. */
+/** Classifies status codes for caching. */
 final class StatusCodes {
 
     static final int OK = 200;

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a shared cache may store a response, and which fields of it (RFC 9111 §3).
- * Stateless: safe from any thread.
  *
  * <p>The decision only needs the head, so that the content can be stored while it streams.
  */

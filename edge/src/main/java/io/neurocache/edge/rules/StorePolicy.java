@@ -4,8 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's settings for storing responses, where RFC 9111 leaves a choice. Immutable: safe
- * from any thread.
+ * The operator's settings for storing responses, where RFC 9111 leaves a choice.
  *
  * @param ttlSeconds lifetime of a response that states none, or of all responses if the origin's
  *     statements do not count; 0 for none, or {@link #ESTIMATED}

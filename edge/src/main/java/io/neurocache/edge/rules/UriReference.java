@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a URI reference in a response against the target of its request (RFC 3986 §5). Only
- * returns targets with the same origin. Stateless and safe from any thread; never throws on input.
+ * returns targets with the same origin. Never throws on input.
  */
 final class UriReference {
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The responses stored under one cache key, distinguished by their route and by Vary (RFC 9111
- * §4.1). Immutable: safe from any thread.
+ * §4.1). Immutable.
  *
  * <p>Above {@link #MAX_VARIANTS} the oldest one is dropped and reported, so that a client that
  * invents field values cannot fill the cache with variants of one resource.
@@ -62,7 +62,6 @@ public final class VariantSet {
      * @param dropped the variants that were removed: replaced ones, or the oldest
      */
     public record Addition(VariantSet set, List<Variant> dropped) {
-        /** Copies the list. */
         public Addition {
             dropped = List.copyOf(dropped);
         }

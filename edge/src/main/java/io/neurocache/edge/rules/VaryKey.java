@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request fields that select a stored response, with the values they had when it was stored
- * (RFC 9111 §4.1). Immutable: safe from any thread.
+ * (RFC 9111 §4.1).
  *
  * <p>The values are those that the origin gets ({@link UpstreamFields#sharedValue}), and they are
  * compared byte for byte. Any further normalization here would let a client store the response to

@@ -16,5 +16,7 @@
  *     case Reuse.GatewayTimeout _ -> respond(504);
  * }
  * }</pre>
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
  */
 package io.neurocache.edge.rules;

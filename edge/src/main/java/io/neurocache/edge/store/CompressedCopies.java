@@ -11,7 +11,6 @@ import java.util.List;
 
 /**
  * The compressed copies of a stored response. They follow its body in the slab, in this order.
- * Immutable.
  *
  * @param isPending whether the response is still to be compressed
  * @param list the copies, preferred first, at most {@value #MAX_COPIES}
@@ -34,7 +33,6 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
      */
     public record Copy(ContentCoding coding, int length, long dictionary) {}
 
-    /** Copies the list. */
     public CompressedCopies {
         list = List.copyOf(list);
     }

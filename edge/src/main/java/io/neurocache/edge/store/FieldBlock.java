@@ -8,8 +8,6 @@ import java.nio.charset.StandardCharsets;
 /**
  * Field lines in HTTP/1.1 syntax, each ended by CR LF, without the empty line at the end of a head.
  * In this form they are sent to an HTTP/1.1 client without conversion.
- *
- * <p>Safe from any thread.
  */
 public final class FieldBlock {
     private FieldBlock() {}

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Counts PUTs and removals of the keys whose objects are being fetched. A response that was
  * requested before such a change must not be found after it.
  *
- * <p>Safe from any thread. Has one entry for each key that is being fetched.
+ * <p>Has one entry for each key that is being fetched.
  */
 final class KeyChanges {
     private final ConcurrentHashMap<String, Count> counts = new ConcurrentHashMap<>();

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Clients may pin the whole slab while nothing is to be stored. A new object needs room ({@link
  * #makeRoom}), and takes it from the client that holds most. Large objects get room only while half
  * of the slab is not pinned, so that downloads cannot keep pages out.
- *
- * <p>Safe from any thread.
  */
 public final class Pins {
     /** An object above this size is large. */

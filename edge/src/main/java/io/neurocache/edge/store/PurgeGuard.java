@@ -9,8 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Detects purges that arrive while a response is being fetched. Created before the upstream is
  * asked; it captures the applied log index and the number of changes of the key. Closed when the
  * fetch is over.
- *
- * <p>Safe from any thread.
  */
 public final class PurgeGuard implements AutoCloseable {
     private final KeyChanges keyChanges;

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * While more arrive, the interval grows from 5 s to an hour, unless half of the table fills sooner.
  * If all of it fills, the thread that applies the log finishes the sweep itself: the log waits, and
  * no purge is forgotten.
- *
- * <p>Safe from any thread.
  */
 final class PurgeSweeper implements AutoCloseable {
     /** Takes less than a millisecond if the heads are in memory. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers why recently removed objects are no longer stored, to explain the misses that follow.
  *
- * <p>A fixed table in which newer keys overwrite older ones. Safe from any thread.
+ * <p>A fixed table in which newer keys overwrite older ones.
  */
 public final class RemovedKeys {
     private static final int SLOTS = 1 << 15;

@@ -28,8 +28,6 @@ import java.util.function.IntSupplier;
  *
  * <p>Objects are identified by slab handles. The handle from {@link #acquire} includes a reference,
  * which the caller must release with {@link Slab#release}.
- *
- * <p>Safe from any thread.
  */
 public final class ResponseStore implements AutoCloseable {
     private static final int RECENCY_BUCKETS = 4096;
@@ -80,7 +78,6 @@ public final class ResponseStore implements AutoCloseable {
         return pins;
     }
 
-    /** Returns the slab. */
     public Slab slab() {
         return slab;
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>An object is queued when it is served and its last check is older than the slab's interval.
  * Besides, a slower walk over the slab queues every object, so that those that nobody requests are
- * checked, too. Safe from any thread.
+ * checked, too.
  */
 public final class Scrubber implements AutoCloseable {
     /** The time between two walks. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * It has a reference to its object until Netty releases the buffer, so the space is not reused
  * while a socket, a TLS engine or the QUIC library reads it.
  *
- * <p>Must not be written to, because a published object never changes.
+ * <p>Must not be written to, because a published object never changes. Confined to one event loop.
  */
 final class SlabBuffer extends UnpooledDirectByteBuf implements MappedBytes {
     private final ResponseStore store;

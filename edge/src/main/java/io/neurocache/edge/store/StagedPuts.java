@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>An entry is confirmed when every node has applied it or has no lease. Until then some node may
- * serve the old version, so none may serve the new one. Safe from any thread.
+ * serve the old version, so none may serve the new one.
  */
 public final class StagedPuts {
     /** Further uploads are rejected. */

@@ -7,8 +7,7 @@ import java.util.Arrays;
 
 /**
  * Keys in the slab. One is either a cache key, or a cache key followed by NUL and the number of a
- * variant. Variants have negative numbers; the others are the versions of staged PUTs. Stateless;
- * safe from any thread.
+ * variant. Variants have negative numbers; the others are the versions of staged PUTs.
  */
 public final class StoredKey {
 

@@ -13,8 +13,6 @@ import java.util.List;
  * The stored objects of this edge and the purges applied to them. Hard purges of keys remove
  * objects immediately. All others are checked at lookup through {@link ActivePurges}, and a {@link
  * PurgeSweeper} frees the space later.
- *
- * <p>Safe from any thread.
  */
 public final class StoredObjects implements AutoCloseable {
     private final ResponseStore store;

@@ -33,7 +33,6 @@ public final class UsageBuffer {
     /** How far each ring has been drained. Used by the draining thread only. */
     private final int[] drained = new int[RINGS];
 
-    /** Creates an empty buffer. */
     public UsageBuffer() {}
 
     /** Receives hits. */

@@ -25,8 +25,8 @@ import java.util.function.LongSupplier;
  * is not on a list cannot be found. A {@linkplain CacheKey#conditional conditional} key always
  * holds a list, because several routes use it at the same time.
  *
- * <p>Safe from any thread. Changes to a key hold one of a few striped locks, for a lookup and an
- * insertion; lookups take no lock.
+ * <p>Changes to a key hold one of a few striped locks, for a lookup and an insertion; lookups take
+ * no lock.
  */
 public final class Variants {
 

@@ -9,8 +9,6 @@ import java.util.Base64;
  * The SHA-256 of a public key (SubjectPublicKeyInfo). Identifies a key independently of its
  * certificates.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param sha256 the hash in padded Base64, 44 characters, as in Chromium's {@code
  *     --ignore-certificate-errors-spki-list}
  */

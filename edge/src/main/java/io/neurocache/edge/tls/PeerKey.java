@@ -13,8 +13,6 @@ import javax.crypto.spec.SecretKeySpec;
  * The secret by which an edge proves to its peers that a request comes from it. It is only sent to
  * peers, encrypted. The cluster distributes its fingerprint.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param text the secret in Base64, or what a client claims to be one
  */
 public record PeerKey(String text) {

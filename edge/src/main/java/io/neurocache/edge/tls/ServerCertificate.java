@@ -11,8 +11,6 @@ import java.util.Locale;
 /**
  * A private key with its certificate chain.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param key the private key of the first certificate
  * @param chain the server certificate, followed by its issuers; at least one
  */

@@ -7,5 +7,7 @@
  * ServerCertificate certificate = source.load(Clock.systemUTC(), new SecureRandom());
  * SslContextBuilder.forServer(certificate.key(), certificate.chain());
  * }</pre>
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
  */
 package io.neurocache.edge.tls;

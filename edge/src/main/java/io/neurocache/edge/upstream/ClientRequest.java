@@ -6,7 +6,7 @@ import io.neurocache.edge.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an upstream may learn of a request. Immutable.
+ * What an upstream may learn of a request.
  *
  * @param head the request of the client, without the fields that its route sets or removes
  * @param key its cache key

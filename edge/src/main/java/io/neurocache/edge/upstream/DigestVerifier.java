@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listener that compares a body with the digest in its head or trailers (RFC 9530 §3) and with
  * the checksum of the peer that sends it, and reports a difference as a failure instead of the end.
- * Confined to the event loop.
  *
  * <p>The last byte of a body of known length is withheld until then. A client that has received
  * {@code Content-Length} bytes would not notice the failure.

@@ -6,7 +6,7 @@ import io.neurocache.edge.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for an object from an upstream. Immutable.
+ * A request for an object from an upstream.
  *
  * @param key the cache key
  * @param routeIdentity that of its route, so that edges can tell whether their routes agree

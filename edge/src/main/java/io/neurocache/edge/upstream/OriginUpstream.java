@@ -7,7 +7,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 
-/** The origin of an object. Confined to the event loop. */
+/** The origin of an object. */
 final class OriginUpstream implements Upstream {
     private final UpstreamSelector upstreamSelector;
     private final EventLoop loop;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * The edges of the cluster. Selects the one that fetches an object from its origin for all of them
  * by rendezvous hashing: each edge has a weight for each key, and the highest wins. So a membership
- * change only affects the keys of edges that join or leave. Immutable: safe from any thread.
+ * change only affects the keys of edges that join or leave. Immutable.
  */
 public final class PeerSet {
     /** A set without peers. */

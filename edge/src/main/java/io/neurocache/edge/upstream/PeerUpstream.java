@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A short body is buffered until it is compared with the peer's checksum, so that another
  * upstream can replace it and no client sees wrong data. A longer one, or any if the budget is
  * exhausted, is compared at its end by {@link DigestVerifier}.
- *
- * <p>Confined to the event loop.
  */
 final class PeerUpstream implements Upstream {
     /** Bodies up to this size are buffered until they are verified. */

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call that survives the failure of an upstream. Upstreams are tried one after the other, each at
- * most once, and the listener gets one response with one uninterrupted body. Confined to the event
- * loop.
+ * most once, and the listener gets one response with one uninterrupted body.
  *
  * <ul>
  *   <li>If an upstream fails before its head, or its head is not accepted, the next one is tried.

@@ -9,8 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of which object a response contains, according to its head. Immutable: safe from any
- * thread.
+ * Which part of which object a response contains, according to its head.
  *
  * @param from offset in the object of the first byte of the body
  * @param end offset after its last byte, or {@link #UNKNOWN}

@@ -5,7 +5,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 
-/** A source of an object: a peer or the origin. Confined to the event loop. */
+/** A source of an object: a peer or the origin. */
 public interface Upstream {
     /** Returns its address, for the log. */
     String name();

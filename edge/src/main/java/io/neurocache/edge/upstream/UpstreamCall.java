@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * ASKING   -- response, or all upstreams failed --> (reported to the listener)
  * any      -- cancel -----------------------------> OVER
  * </pre>
- *
- * <p>Confined to the event loop.
  */
 public final class UpstreamCall implements BodylessCall {
     /**

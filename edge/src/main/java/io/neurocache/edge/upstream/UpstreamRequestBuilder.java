@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the requests that upstreams see. Immutable; safe from any thread.
+ * Writes the requests that upstreams see. Immutable.
  *
  * <p>What they say about the client is set by the edge; docs/reference/http.md has the table. For
  * an object under /cache/ the origin gets its own name as Host, because such an object belongs to

@@ -65,7 +65,6 @@ public final class UpstreamSelector {
     private volatile PeerSet peerSet = PeerSet.ALONE;
     private volatile PeerKey ownKey = PeerKey.NONE;
 
-    /** Creates a selector. */
     public UpstreamSelector(
             OriginClient origins,
             PeerClient peers,

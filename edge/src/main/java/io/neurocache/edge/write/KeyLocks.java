@@ -13,8 +13,6 @@ import java.util.concurrent.Executor;
  * Locks for the writes of each key on this edge. A write with preconditions takes the lock
  * exclusively, because another write could invalidate them before it is done. Other writes share
  * it, up to a limit. Waiting writes are served in order.
- *
- * <p>Safe from any thread.
  */
 final class KeyLocks {
     /** The maximum number of concurrent writes of a key. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Parses the body of {@code POST /purge}: a JSON object with one of {@code keys}, {@code prefix},
  * {@code tags} and {@code all}, and optionally {@code soft}.
  *
- * <p>An instance parses one body.
+ * <p>An instance parses one body, on one thread.
  */
 final class PurgeBody {
     private static final JsonFactory JSON = new JsonFactory();

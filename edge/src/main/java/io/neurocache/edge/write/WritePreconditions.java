@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * The preconditions of a PUT or DELETE (RFC 9110 §13.1), evaluated against the object that is
  * stored on this edge at that moment. With {@code If-None-Match: *} a client creates but never
  * replaces, with {@code If-Match} it replaces only the version it has seen.
- *
- * <p>Safe from any thread.
  */
 final class WritePreconditions {
     private final ObjectApi.Shared shared;

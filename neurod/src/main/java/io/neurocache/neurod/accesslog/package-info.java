@@ -1,4 +1,8 @@
-/** The access log: one line for each response. */
+/**
+ * The access log: one line for each response.
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
+ */
 @NullMarked
 package io.neurocache.neurod.accesslog;
 

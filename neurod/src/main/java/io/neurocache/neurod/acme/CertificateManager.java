@@ -52,8 +52,7 @@ import org.slf4j.LoggerFactory;
  * and loads them. The leader looks every few seconds which are due, and orders them one after the
  * other. Whatever fails is logged and repeated later, and the old certificate stays in use.
  *
- * <p>Safe from any thread. The work is done by a thread of its own, which exists only while there
- * are hosts.
+ * <p>The work is done by a thread of its own, which exists only while there are hosts.
  */
 public final class CertificateManager implements ChallengeSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateManager.class);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * write, because they are sealed with the cluster's secret. Otherwise everybody with access to the
  * log, a snapshot or the Raft port could take the private keys or answer challenges.
  *
- * <p>Safe from any thread. All methods but {@link #find} and {@link #setSecret} block.
+ * <p>All methods but {@link #find} and {@link #setSecret} block.
  */
 final class SealedStore {
     private static final String PREFIX = "neurocache/acme/";

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queries the cluster's catalog of cached objects for the dashboard and renders the results as
- * JSON. Callbacks run on Raft's event loop. Safe from any thread.
+ * JSON. Callbacks run on Raft's event loop.
  */
 final class CatalogApi {
     /** Entries read in one iteration of Raft's event loop. */

@@ -18,7 +18,7 @@ import java.util.function.LongFunction;
 
 /**
  * Parses the body of {@code POST /admin/cluster}: a JSON object with {@code op} and, depending on
- * it, {@code id} or {@code keys}. Stateless; safe from any thread.
+ * it, {@code id} or {@code keys}.
  */
 final class ClusterOperation {
     private static final Set<String> FIELDS = Set.of("op", "id", "keys");

@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
  * client-side route and returns the page.
  *
  * <p>Each file is read once and kept in memory, about twenty files with half a megabyte in total.
- * Safe from any event loop.
  */
 final class Dashboard {
     static final String PATH = "/ui/";

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says why a URL is cached or not, and what to change. Immutable.
+ * Says why a URL is cached or not, and what to change.
  *
  * @param code identifies the reason; docs/guides/explain.md has a paragraph for each
  * @param decider what decided

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What operators and support need to know about a node's host and process: {@code /admin/host},
- * {@code /admin/logs} and {@code /admin/threads}. Safe from any thread.
+ * {@code /admin/logs} and {@code /admin/threads}.
  */
 final class DiagnosticsApi {
     /** The appender in {@code logback.xml} that keeps the last events. */

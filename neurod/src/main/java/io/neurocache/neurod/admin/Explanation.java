@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster knows of a URL. Immutable.
+ * What the cluster knows of a URL.
  *
  * @param route null if none matches
  * @param file defines the route; may be empty

@@ -16,7 +16,7 @@ import io.neurocache.neurod.admin.Diagnosis.Verdict;
 import io.neurocache.neurod.config.TrackingParameters;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why a response is not stored. Stateless; safe from any thread. */
+/** Explains why a response is not stored. */
 final class NotStored {
     private static final int FIRST_SERVER_ERROR = 500;
 

@@ -7,7 +7,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.neurod.json.JsonFields;
 import java.util.List;
 
-/** Renders routes for {@code /admin/origins}. Stateless; safe from any thread. */
+/** Renders routes for {@code /admin/origins}. */
 final class OriginsJson {
     private OriginsJson() {}
 

@@ -12,7 +12,7 @@ import jdk.jfr.Recording;
 
 /**
  * Records where this process spends its time, for {@code /admin/profile}, as a file of the JDK's
- * flight recorder. One recording at a time. Safe from any thread.
+ * flight recorder. One recording at a time.
  */
 final class ProfileApi {
     static final int MAX_SECONDS = 60;

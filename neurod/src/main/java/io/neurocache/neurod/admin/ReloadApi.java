@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Serves {@code POST /admin/reload}, which does the same as SIGHUP and responds with the outcome.
- * The daemon reloads on its main thread, so requests wait here for it. Safe from any thread.
+ * The daemon reloads on its main thread, so requests wait here for it.
  */
 public final class ReloadApi {
     private static final int MAX_REQUESTS = 16;

@@ -1,4 +1,8 @@
-/** The operator endpoints of a node: health, metrics, events, the dashboard and its API. */
+/**
+ * The operator endpoints of a node: health, metrics, events, the dashboard and its API.
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
+ */
 @NullMarked
 package io.neurocache.neurod.admin;
 

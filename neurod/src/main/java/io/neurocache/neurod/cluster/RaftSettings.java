@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the configuration says about the cluster. Stateless; safe from any thread. */
+/** What the configuration says about the cluster. */
 public final class RaftSettings {
     private RaftSettings() {}
 

@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the access log is written, and how.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param file the current file; null for standard output
  */
 public record AccessLogSettings(@Nullable Path file, Format format) {

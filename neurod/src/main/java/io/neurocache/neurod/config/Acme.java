@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hosts that get their certificates from an authority by the ACME protocol (RFC 8555).
  *
- * <p>Immutable; safe from any thread.
- *
  * @param email the operator's address, who accepts the authority's terms by naming it
  * @param directory the authority's directory
  * @param authorities the PEM file with the authorities that the directory's own certificate is
@@ -33,7 +31,6 @@ public record Acme(
     private static final Set<String> PRIVATE_DOMAINS =
             Set.of("arpa", "example", "home", "internal", "invalid", "lan", "local", "localhost");
 
-    /** Copies the collections. */
     public Acme {
         hosts = Set.copyOf(hosts);
         schemes = List.copyOf(schemes);

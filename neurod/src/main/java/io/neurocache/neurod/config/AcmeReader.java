@@ -14,11 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 
-/**
- * Reads {@code acme:} in origins.yaml: an e-mail address, or a mapping.
- *
- * <p>Confined to the thread that reads the configuration.
- */
+/** Reads {@code acme:} in origins.yaml: an e-mail address, or a mapping. */
 final class AcmeReader {
     private static final String KEY = "acme";
     private static final List<String> KEYS = List.of("email", "directory", "ca");

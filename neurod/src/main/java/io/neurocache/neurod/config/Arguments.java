@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Option values from the command line and the environment. The command line wins.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 public final class Arguments {
     private final Map<Option, List<String>> flags;

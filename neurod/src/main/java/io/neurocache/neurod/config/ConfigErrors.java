@@ -5,11 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.yaml.snakeyaml.error.Mark;
 
-/**
- * Collects configuration errors, so that one run reports all of them.
- *
- * <p>Confined to the thread that reads the configuration.
- */
+/** Collects configuration errors, so that one run reports all of them. */
 final class ConfigErrors {
     /** Limits the output for a file that is not a configuration at all. */
     private static final int MAX_ERRORS = 50;

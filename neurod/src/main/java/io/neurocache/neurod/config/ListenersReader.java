@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
-/**
- * Reads {@code listen:} in origins.yaml, the public listeners of the sites.
- *
- * <p>Confined to the thread that reads the configuration.
- */
+/** Reads {@code listen:} in origins.yaml, the public listeners of the sites. */
 final class ListenersReader {
     private static final List<String> KEYS =
             List.of("http", "https", "public-port", "http3", "proxy-protocol");

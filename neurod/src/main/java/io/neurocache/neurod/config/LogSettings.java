@@ -9,8 +9,6 @@ import java.util.stream.Collectors;
 /**
  * The log level and format.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param level the default level of NeuroCache's components
  * @param components levels of single components, by package below {@code io.neurocache}, such as
  *     {@code edge}

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of nodes.yaml: the nodes of the cluster and the limits of their edges.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param list the nodes, at least one, with unique ids and addresses
  * @param limits the configured limits, each in its own unit
  * @param timing the timeouts of the cluster

@@ -17,8 +17,6 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 /**
  * Parses nodes.yaml. The long form is a list under {@code nodes:}. The short form maps ids to Raft
  * addresses, {@code id: host:port}, under {@code nodes:} or as the whole file.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 public final class NodesFile {
     private static final List<String> FILE_KEYS = List.of("nodes", "limits", "timing");

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of {@code neurod}. Each has a flag and an environment variable: {@code --slab-size}
  * is {@code NEURO_SLAB_SIZE}.
- *
- * <p>Immutable; safe from any thread.
  */
 public enum Option {
     ID("--id", "N", Group.NODE, "Node id. Default: 1, or the only id in --config."),

@@ -13,8 +13,6 @@ import org.yaml.snakeyaml.nodes.Node;
 
 /**
  * Parses origins.yaml: the sites, their listeners, and routes for requests that belong to no site.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 public final class OriginsFile {
     private static final List<String> FILE_KEYS =

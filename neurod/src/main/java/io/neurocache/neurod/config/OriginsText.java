@@ -11,8 +11,6 @@ import java.util.Locale;
 /**
  * Describes the content of origins.yaml for {@code --check-config}: what the daemon understood, in
  * the order in which routes apply.
- *
- * <p>Stateless; safe from any thread.
  */
 final class OriginsText {
     private OriginsText() {}

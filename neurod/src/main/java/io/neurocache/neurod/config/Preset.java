@@ -12,8 +12,6 @@ import org.yaml.snakeyaml.nodes.Node;
 
 /**
  * Settings and routes for sites that run a well-known application, in the language of origins.yaml.
- *
- * <p>Immutable; safe from any thread.
  */
 enum Preset {
     /**

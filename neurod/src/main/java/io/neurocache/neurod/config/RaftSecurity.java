@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the security settings of the Raft port and loads the files, so that errors are reported at
  * startup or by --check-config.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 final class RaftSecurity {
     private final Arguments arguments;

@@ -27,8 +27,6 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 /**
  * Reads the rules of routes, sites and presets, and rejects keys that would have no effect. {@link
  * RouteKey} defines the keys.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 final class RuleReader {
     static final Glob EVERYTHING = Glob.of("**");

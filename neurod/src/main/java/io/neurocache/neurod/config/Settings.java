@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * The configuration of this node, merged from flags, environment, files and defaults, in this order
  * of precedence.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param id this node's id
  * @param dataDirectory the data directory
  * @param slabBytes size of the cache
@@ -84,7 +82,6 @@ public record Settings(
     /** The directory of certificates in the data directory. */
     public static final String TLS_DIRECTORY = "tls";
 
-    /** Copies the list of nodes. */
     public Settings {
         nodes = List.copyOf(nodes);
     }

@@ -23,8 +23,6 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 /**
  * Reads {@code sites:} in origins.yaml: a list of sites, or in the short form a mapping of hosts to
  * origins.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 final class SitesReader {
     private static final String WILDCARD = "*.";

@@ -11,7 +11,6 @@ public final class StartException extends Exception {
 
     private final String hint;
 
-    /** Creates an exception with a message and a hint. */
     public StartException(String message, String hint) {
         this(message, hint, null);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The contents of {@code timing:} in nodes.yaml. Immutable; safe from any thread.
+ * The contents of {@code timing:} in nodes.yaml.
  *
  * @param electionTimeout zero to follow the measured round trip between voters
  * @param lease the length of the leases that this node requests

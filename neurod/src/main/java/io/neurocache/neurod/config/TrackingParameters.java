@@ -6,7 +6,7 @@ import java.util.TreeSet;
 
 /**
  * Parameters that ads, newsletters and analytics add to links. Only scripts in the browser read
- * them, so pages are the same without them. Stateless; safe from any thread.
+ * them, so pages are the same without them.
  */
 public final class TrackingParameters {
     /** Names, or beginnings of names followed by a star. */

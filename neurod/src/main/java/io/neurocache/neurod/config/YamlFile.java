@@ -30,8 +30,6 @@ import org.yaml.snakeyaml.reader.ReaderException;
  * Parses a YAML file into a tree of nodes with their positions. Never creates Java objects from
  * YAML. Anchors, aliases and tags are rejected before the tree is built, so that a small file
  * cannot expand in memory.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 final class YamlFile {
     static final int MAX_FILE_BYTES = 1 << 20;

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/**
- * Notes of operators, such as deployments, from all nodes. Kept for seven days. Safe from any
- * thread.
- */
+/** Notes of operators, such as deployments, from all nodes. Kept for seven days. */
 public final class Annotations {
     /** The maximum number. */
     public static final int MAX = 1_000;
@@ -32,7 +29,6 @@ public final class Annotations {
 
     private final NavigableSet<Annotation> all = new TreeSet<>(Annotation.ORDER);
 
-    /** Creates an empty set. */
     public Annotations() {}
 
     /** Adds one, unless it is known. Above the limit, the oldest is dropped. */

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits events to a number per second. Each event that passes also represents the ones dropped
- * before it. A call costs a clock read and an addition. Safe from any thread.
+ * before it. A call costs a clock read and an addition.
  */
 final class EventSampler {
     private static final long SECOND_NANOS = 1_000_000_000L;

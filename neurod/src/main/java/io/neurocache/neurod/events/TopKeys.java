@@ -11,8 +11,6 @@ import java.util.function.ObjIntConsumer;
  * Counts the most requested keys between two calls of {@link #drain}. Tracks at most {@value
  * #MAX_KEYS} keys, which covers nearly all keys of a quarter of a second; frequent ones appear
  * early.
- *
- * <p>Safe from any thread.
  */
 final class TopKeys {
     private static final int MAX_KEYS = 1_024;

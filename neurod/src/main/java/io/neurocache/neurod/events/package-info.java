@@ -2,6 +2,8 @@
  * Publishes what happens on this node as events on {@code /wire} and replicates the events of other
  * nodes. {@link io.neurocache.neurod.events.PeerEventSync} fetches those, and {@link
  * io.neurocache.neurod.events.ClusterProjection} builds the state of the cluster from all events.
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
  */
 @NullMarked
 package io.neurocache.neurod.events;

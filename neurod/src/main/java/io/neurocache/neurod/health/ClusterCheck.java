@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the leader, the lease and the other members. Confined to one thread. */
+/** Checks the leader, the lease and the other members. */
 final class ClusterCheck {
     private static final Logger log = LoggerFactory.getLogger(ClusterCheck.class);
 

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * Checks what a node needs besides its cluster and its origins: disk, certificates and the access
- * log. Confined to one thread.
+ * log.
  */
 final class NodeCheck {
     /** With less, the Raft log gets no new segment, and writes are rejected soon. */

@@ -4,7 +4,7 @@ import io.neurocache.neurod.json.JsonFields;
 import java.util.Locale;
 
 /**
- * Something that needs an operator. Immutable.
+ * Something that needs an operator.
  *
  * @param id the kind and the subject; the same whenever the problem occurs
  * @param subject what has the problem: an origin, a node, a host or a file; may be empty

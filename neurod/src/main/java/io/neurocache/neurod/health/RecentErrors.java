@@ -2,7 +2,7 @@ package io.neurocache.neurod.health;
 
 import java.util.Arrays;
 
-/** The requests and errors of the last ten seconds. Confined to one thread. */
+/** The requests and errors of the last ten seconds. */
 final class RecentErrors {
     private static final int SECONDS = 10;
 

@@ -3,5 +3,8 @@
  *
  * <p>{@link io.neurocache.neurod.health.HealthMonitor} runs the checks every second, and {@link
  * io.neurocache.neurod.health.ProblemTracker} turns what they find into problems.
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 package io.neurocache.neurod.health;

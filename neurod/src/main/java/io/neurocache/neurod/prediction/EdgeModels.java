@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Gives {@link ModelSync} access to the cluster and the cache. Safe from any thread. */
+/** Gives {@link ModelSync} access to the cluster and the cache. */
 record EdgeModels(Edge edge, ClusterAccess cluster) implements ModelSync.Cluster {
     @Override
     public void activeModel(Consumer<Optional<String>> callback) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Learns from client requests, records them, and prefetches what clients will probably request
- * next. Runs on its own thread, which stops with {@link #close}. Safe from any thread.
+ * next. Runs on its own thread, which stops with {@link #close}.
  */
 public final class PredictionService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PredictionService.class);

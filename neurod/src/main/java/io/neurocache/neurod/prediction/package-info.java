@@ -9,6 +9,8 @@
  *         new PredictionService(mode, storage, edge, requests, cluster, listener);
  * prediction.close(); // before the edge
  * }</pre>
+ *
+ * <p>Unless a class says otherwise, it is safe from any thread.
  */
 @NullMarked
 package io.neurocache.neurod.prediction;

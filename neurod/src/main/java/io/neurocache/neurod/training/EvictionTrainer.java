@@ -14,8 +14,6 @@ import org.slf4j.LoggerFactory;
  * Trains the agent of {@code --eviction ppo} once a day, on this node's own record. The trainer is
  * a separate process with the lowest priority. It decides whether the agent wins, and writes or
  * deletes the agent's schedule.
- *
- * <p>Safe from any thread.
  */
 public final class EvictionTrainer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EvictionTrainer.class);

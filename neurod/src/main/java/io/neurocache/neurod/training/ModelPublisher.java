@@ -25,8 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * Publishes a prediction model: stores it in the cache with a PUT to this node's edge, then writes
- * its name to the key-value store, which activates it on all nodes. Stateless; safe from any
- * thread.
+ * its name to the key-value store, which activates it on all nodes.
  */
 public final class ModelPublisher {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);

@@ -5,7 +5,7 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.neurod.prediction.PredictionService;
 import java.io.IOException;
 
-/** Lets the training scheduler use the parts of a running node. Safe from any thread. */
+/** Lets the training scheduler use the parts of a running node. */
 public record NodeHost(
         ClusterAccess cluster, PredictionService prediction, ModelPublisher publisher)
         implements TrainingScheduler.Host {

@@ -13,8 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an external program that may hang, crash or produce unlimited output. Stateless; safe from
- * any thread.
+ * Runs an external program that may hang, crash or produce unlimited output.
  *
  * <p>The program's standard input stays open as long as this process runs. A trainer that reads its
  * end exits, so it never outlives the daemon.

@@ -12,7 +12,6 @@ import io.neurocache.base.Check;
  *     the policy
  */
 public record PolicyConfig(long capacity, Objective objective, long seed, GroupWeights weights) {
-    /** Validates the capacity. */
     public PolicyConfig {
         Check.argument(capacity > 0, "capacity must be positive", capacity);
     }

@@ -34,7 +34,6 @@ public final class LinkParser {
         /** Covers the head and the visible part of most pages. */
         public static final Limits DEFAULT = new Limits(128 << 10, 64, 512);
 
-        /** Validates the ranges. */
         public Limits {
             Check.argument(bytes > 0, "bytes must be positive", bytes);
             Check.argument(links > 0, "links must be positive", links);

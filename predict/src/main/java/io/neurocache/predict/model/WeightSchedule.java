@@ -46,7 +46,6 @@ public record WeightSchedule(double saved, List<Site> sites) {
      */
     public record Site(String name, String levels) {}
 
-    /** Checks the number of sites. */
     public WeightSchedule {
         Check.argument(sites.size() <= MAX_SITES, "too many sites", sites.size());
         sites = List.copyOf(sites);

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Collects the distinct keys to rank in a step, and finds them by slot.
  *
  * <p>Contexts are queried from the most specific to the least, each for its most frequent
- * successors and its latest one, until there are enough candidates. Confined to one thread.
+ * successors and its latest one, until there are enough candidates.
  */
 final class Candidates {
     private static final int INDEX_BITS = 8;

@@ -5,8 +5,7 @@ import java.util.Set;
 
 /**
  * Classifies candidates by what is known about the key, the client and the page. Fills in the
- * inputs of {@link Category} and {@link Direct}, and selects the weight vectors. Confined to one
- * thread.
+ * inputs of {@link Category} and {@link Direct}, and selects the weight vectors.
  */
 final class CategoryInputs {
     /** Numbers of weight vectors from which a step selects three, and each candidate one. */

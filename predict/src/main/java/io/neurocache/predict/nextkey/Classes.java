@@ -3,7 +3,7 @@ package io.neurocache.predict.nextkey;
 /**
  * The classes of a step and of one of its candidates, which {@link Category} combines.
  *
- * <p>Updated for each step and candidate. Confined to one thread.
+ * <p>Updated for each step and candidate.
  */
 final class Classes {
     /** Number of classes for the longest known sequence of keys. */

@@ -8,7 +8,7 @@ import java.util.Arrays;
  *
  * <p>The successors of each context are distributed to the candidates, which are found by their
  * slot; no candidate is searched for. All candidates missing from a context share one state, and so
- * one pair of inputs. Confined to one thread.
+ * one pair of inputs.
  */
 final class ContextInputs {
     /** The rank of a candidate that is missing from a context; the highest class. */

@@ -20,7 +20,7 @@ import io.neurocache.base.Check;
  * </pre>
  *
  * <p>Within a set, contexts are distinguished by 32 bits of their hash. With 80,000 contexts, one
- * lookup in a billion finds the wrong one. Confined to one thread.
+ * lookup in a billion finds the wrong one.
  */
 final class ContextTable {
     /** Maximum number of successors per context. */

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Finds the contexts of a session, and trains them with its next request. Confined to one thread.
+ * Finds the contexts of a session, and trains them with its next request.
  *
  * <p>The two contexts that are weighted by distance count in units of 1/12, see {@link #unit}.
  */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * consist of slot and generation. The generation changes with the slot's key, so a reference to a
  * replaced key is recognized, except after exactly 4,095 replacements.
  *
- * <p>Keys with the same 64-bit hash are treated as one. Confined to one thread.
+ * <p>Keys with the same 64-bit hash are treated as one.
  */
 final class KeyTable {
     /** The null reference. */

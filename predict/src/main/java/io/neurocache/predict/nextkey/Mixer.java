@@ -11,7 +11,6 @@ import java.util.Arrays;
  * log-likelihood of the true key, minimized by AdaGrad.
  *
  * <p>This is the context mixing of Mahoney's PAQ, with one choice out of many instead of one bit.
- * Confined to one thread.
  */
 final class Mixer {
     /** Number of weight vectors selected by a step. */

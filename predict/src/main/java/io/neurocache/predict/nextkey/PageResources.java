@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * What earlier visits to the current page show about its resources: how many visits requested each,
- * in which order, and which are still missing. Confined to one thread.
+ * in which order, and which are still missing.
  */
 final class PageResources {
     /** The order of a candidate that is not, or no longer, expected. */

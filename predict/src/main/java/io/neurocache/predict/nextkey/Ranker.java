@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * must not run on a thread that serves requests. Rankings are kept for {@value #PENDING} sessions,
  * to learn from them; a displaced one is computed again, which costs another half.
  *
- * <p>Confined to one thread. The method follows Mahoney's PAQ ("Adaptive Weighing of Context Models
- * for Lossless Data Compression", 2005), with keys in place of bits.
+ * <p>The method follows Mahoney's PAQ ("Adaptive Weighing of Context Models for Lossless Data
+ * Compression", 2005), with keys in place of bits.
  */
 public final class Ranker {
     private static final int PENDING = 64;

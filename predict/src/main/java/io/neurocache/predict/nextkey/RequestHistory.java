@@ -8,7 +8,7 @@ import io.neurocache.base.Check;
  *
  * <p>A cell is {tag 14, session 6, visit 12}. Cells form sets of two, in which a new entry replaces
  * the older one. Replaced entries count as never requested. One lookup in 4,000 mistakes another
- * client's key for this client's. Confined to one thread.
+ * client's key for this client's.
  */
 final class RequestHistory {
     /** Never requested by the client. */

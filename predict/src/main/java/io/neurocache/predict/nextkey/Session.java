@@ -6,7 +6,7 @@ import java.util.Arrays;
  * The recent requests of one client.
  *
  * <p>Histories start with the latest entry. The instance is reused for another client when its
- * table is full. Confined to one thread.
+ * table is full.
  */
 final class Session {
     /** Number of last keys and of distinct last pages that are kept. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The known clients, in a table of fixed size. It is set-associative: a new client replaces the
- * least recently active of the {@value #WAYS} in its set. Confined to one thread.
+ * least recently active of the {@value #WAYS} in its set.
  */
 final class Sessions {
     private static final int WAYS = 8;

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Collects the candidates of external sources, and fills in three inputs per source: the logit of
  * an adaptive probability of the category, the source's own probability, and a flag for candidates
- * that the source did not name although it named others. Confined to one thread.
+ * that the source did not name although it named others.
  */
 final class SourceInputs {
     private static final int WHENS = 4;

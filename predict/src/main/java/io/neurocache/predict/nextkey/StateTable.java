@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Estimates, for each of a number of states, how often a candidate in that state was the next key.
  *
  * <p>A state's probability is at first the mean of its outcomes, and later a moving average over
- * {@value #MEMORY} outcomes, like the adaptive maps of Mahoney's PAQ. Confined to one thread.
+ * {@value #MEMORY} outcomes, like the adaptive maps of Mahoney's PAQ.
  */
 final class StateTable {
     private static final int MEMORY = 300;

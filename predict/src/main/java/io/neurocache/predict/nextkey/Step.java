@@ -5,7 +5,7 @@ package io.neurocache.predict.nextkey;
  * {@link Layout}.
  *
  * <p>A step is kept until the client's next request, so that the mixer learns from the inputs it
- * had for its prediction. Confined to one thread.
+ * had for its prediction.
  */
 final class Step {
     /** The index that represents all other keys. */

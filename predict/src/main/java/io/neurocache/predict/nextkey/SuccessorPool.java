@@ -7,8 +7,7 @@ import java.util.Arrays;
  * Allocates blocks of 2, 4, 8, 16 or 32 successors from one array.
  *
  * <p>Freed blocks are reused for the same size, and never split or merged, because the mixture of
- * sizes is steady. The free blocks of a size form a list linked through their first words. Confined
- * to one thread.
+ * sizes is steady. The free blocks of a size form a list linked through their first words.
  */
 final class SuccessorPool {
     private static final int SIZES = 6;

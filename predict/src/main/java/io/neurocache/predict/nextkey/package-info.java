@@ -13,6 +13,9 @@
  * }</pre>
  *
  * <p>See docs/internals/next-object.md for the method and the measured results.
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.predict.nextkey;

@@ -28,7 +28,6 @@ public record PrefetchConfig(
     public static final PrefetchConfig NORMAL =
             new PrefetchConfig(PrefetchRule.NORMAL, TOUCH_FLOOR, .5, .4);
 
-    /** Validates the ranges. */
     public PrefetchConfig {
         Check.argument(touchFloor >= 0, "touchFloor must not be negative");
         Check.argument(budget >= 0, "budget must not be negative");

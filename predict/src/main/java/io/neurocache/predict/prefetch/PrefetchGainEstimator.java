@@ -10,7 +10,7 @@ import java.util.Map;
  * use LRU, have the same share of the real cache's bytes, and expire stale objects. So the
  * difference between their hit ratios is due to prefetching, whatever the real eviction policy.
  *
- * <p>Each holds at most {@value #MAX_ENTRIES} objects. Confined to one thread.
+ * <p>Each holds at most {@value #MAX_ENTRIES} objects.
  */
 public final class PrefetchGainEstimator {
     /** One in this many keys is sampled. */

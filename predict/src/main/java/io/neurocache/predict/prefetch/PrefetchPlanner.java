@@ -13,7 +13,7 @@ import java.util.Map;
  * again with empty statistics, because only new prefetches can show whether it has become useful.
  *
  * <p>At most {@value #MAX_TRACKED} prefetches are tracked; beyond that, the oldest counts as
- * unused. Confined to one thread.
+ * unused.
  */
 public final class PrefetchPlanner {
     private static final int MAX_TRACKED = 8_192;
@@ -69,7 +69,6 @@ public final class PrefetchPlanner {
         }
     }
 
-    /** Creates a planner. */
     public PrefetchPlanner(PrefetchConfig config, PrefetchCache prefetchCache) {
         this.config = config;
         this.prefetchCache = prefetchCache;

@@ -2,11 +2,7 @@ package io.neurocache.predict.prefetch;
 
 import java.util.BitSet;
 
-/**
- * The share of useful prefetches among the last {@value #WINDOW} with a known outcome.
- *
- * <p>Confined to one thread.
- */
+/** The share of useful prefetches among the last {@value #WINDOW} with a known outcome. */
 final class PrefetchPrecision {
     static final int WINDOW = 500;
 

@@ -21,7 +21,6 @@ public record PrefetchRule(float floor, float patience, int maxCandidates) {
     /** More hits, at the cost of some additional bytes and requests. */
     public static final PrefetchRule NORMAL = new PrefetchRule(.12f, 8.5f, 24);
 
-    /** Validates the ranges. */
     public PrefetchRule {
         Check.argument(floor >= 0 && floor <= 1, "floor must be 0 to 1");
         Check.argument(patience > 0, "patience must be positive");

@@ -11,6 +11,9 @@
  * // From the cache: prefetcher.arrived(key), prefetcher.failed(key), prefetcher.evicted(key).
  * System.out.println(prefetcher.stats());
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.predict.prefetch;

@@ -19,7 +19,6 @@ public record AccessRecord(
     /** The size of an object whose length was unknown when its header was sent. */
     public static final long UNKNOWN_BYTES = -1;
 
-    /** Validates the ranges. */
     public AccessRecord {
         Check.argument(bytes >= UNKNOWN_BYTES, "bytes must not be negative", bytes);
         Check.argument(waitedMicros >= 0, "waitedMicros must not be negative", waitedMicros);

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * starts a new file. So a full disk costs records, but nothing else. The same applies if the files
  * or the directory are deleted.
  *
- * <p>Confined to one thread. The directory must belong to one recorder at a time; readers need no
- * coordination.
+ * <p>The directory must belong to one recorder at a time; readers need no coordination.
  */
 public final class AccessRecorder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRecorder.class);

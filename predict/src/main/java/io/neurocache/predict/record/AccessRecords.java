@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the files of an {@link AccessRecorder}, even while it is writing, in this or another
- * process. Stateless; safe from any thread.
+ * process.
  *
  * <p>The files are not trusted: reading a file ends at an entry that is incomplete or refers to a
  * missing key.

@@ -11,8 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Replaces clients with pseudonyms: the first 32 bits of HMAC-SHA-256 (RFC 2104), with a key that
  * is never stored and is replaced every {@value #HOURS} hours. A reader of the records can link a
- * client's requests of one day, but cannot identify the client or link different days. Confined to
- * one thread.
+ * client's requests of one day, but cannot identify the client or link different days.
  */
 public final class Pseudonyms {
     private static final int HOURS = 24;

@@ -14,7 +14,6 @@ public record RecordLimits(int files, int fileBytes) {
     /** 32 MiB, or about 900,000 responses. */
     public static final RecordLimits DEFAULT = new RecordLimits(16, 2 << 20);
 
-    /** Validates the ranges. */
     public RecordLimits {
         Check.argument(files >= 2, "files must be at least 2", files);
         Check.argument(fileBytes >= 4 << 10, "fileBytes must be at least 4 KiB", fileBytes);

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * sampling} has the number of such steps. A cache that is smaller by the same factor has the same
  * misses for these keys (Waldspurger and others, "Efficient MRC construction with SHARDS", FAST
  * 2015).
- *
- * <p>Confined to one thread.
  */
 public final class SampledRecorder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SampledRecorder.class);

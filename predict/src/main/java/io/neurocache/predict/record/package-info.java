@@ -8,6 +8,9 @@
  * }
  * AccessRecords.read(directory, access -> ...);
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @NullMarked
 package io.neurocache.predict.record;

@@ -12,7 +12,6 @@ public record JournalLimits(int fileBytes, int files) {
     /** 64 MiB in total: hours of a busy cluster, days of an idle one. */
     public static final JournalLimits DEFAULT = new JournalLimits(1 << 20, 64);
 
-    /** Validates the ranges. */
     public JournalLimits {
         Check.argument(fileBytes >= 4 << 10 && fileBytes <= 64 << 20, "fileBytes", fileBytes);
         Check.argument(files >= 2 && files <= 4096, "files", files);
