@@ -30,6 +30,8 @@
     <!-- Before neurod, whose archive contains it. -->
     <module>neurod/demo</module>
     <module>neurod</module>
+    <!-- Last: its tests read the classes of all others. -->
+    <module>bench</module>
   </modules>
 
   <properties>
@@ -68,6 +70,7 @@
     <archunit.version>1.5.0</archunit.version>
     <!-- Pinned: later jqwik lines change how properties are discovered. -->
     <jqwik.version>1.9.3</jqwik.version>
+    <jmh.version>1.37</jmh.version>
     <junit.version>5.14.4</junit.version>
     <flupke.version>0.9.4</flupke.version>
     <kwik.version>0.10.8</kwik.version>
@@ -580,7 +583,7 @@
                 <arg>${lint.strictness}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:StringConcatToTextBlock:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/jmh_generated/.* -Xep:NullAway:ERROR -Xep:StringConcatToTextBlock:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -630,13 +633,11 @@
         <failsafe.printSummary>true</failsafe.printSummary>
       </properties>
     </profile>
-    <!-- Everything: also the tests that take long or need a browser, the programs that train models, and those that
-         measure. -->
+    <!-- Everything: also the tests that take long or need a browser, and the program that trains models. -->
     <profile>
       <id>full</id>
       <modules>
         <module>predict/trainer</module>
-        <module>bench</module>
       </modules>
       <properties>
         <excluded.tests>none</excluded.tests>
