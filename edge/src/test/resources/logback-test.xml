@@ -6,7 +6,7 @@
     </encoder>
   </appender>
   <!-- Origins fail here on purpose. -->
-  <logger name="io.neurocache.edge.client.FailureLog" level="ERROR"/>
+  <logger name="io.neurocache.edge.client.pool.FailureLog" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -52,6 +52,9 @@ class ArchitectureTest {
                     catalog: http coherence
                     context: environment coherence config insight catalog
                     client: http config insight tls
+                    client.message: http config client
+                    client.transport: config tls
+                    client.pool: http config insight tls client client.message client.transport
                     store: environment http rules coherence config insight eviction catalog
                     upstream: environment http rules coherence config insight exchange tls catalog client
                     compression: environment http rules coherence insight store
@@ -134,7 +137,7 @@ class ArchitectureTest {
 
     /** Sockets and certificates live in real time. */
     private static final String[] OUTSIDE = {
-        ROOT + ".environment", ROOT + ".server", ROOT + ".client", ROOT + ".tls"
+        ROOT + ".environment", ROOT + ".server", ROOT + ".client..", ROOT + ".tls"
     };
 
     private static final Pattern SYSTEM_TIME_OR_THREAD =
@@ -183,7 +186,7 @@ class ArchitectureTest {
     static final ArchRule onlyServersAndClientsKnowProtocols =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages(ROOT + ".server", ROOT + ".client")
+                    .resideOutsideOfPackages(ROOT + ".server", ROOT + ".client..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.netty.handler.codec..");

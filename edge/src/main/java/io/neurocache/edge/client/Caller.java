@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Caller(Object client, @Nullable Object login) {
     /** The edge itself. */
-    static final Caller EDGE = new Caller("edge", null);
+    public static final Caller EDGE = new Caller("edge", null);
 
     /** Returns the caller with an address. */
     public static Caller of(InetAddress address) {

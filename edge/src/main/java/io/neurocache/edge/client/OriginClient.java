@@ -4,10 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
 
-/**
- * Sends requests to origins: an {@link OriginPool}, or in tests the origins themselves. Safe from
- * any thread.
- */
+/** Sends requests to origins: an {@code OriginPool}, or in tests the origins themselves. */
 public interface OriginClient {
     /**
      * Sends a request to the first address of a group that accepts it. Must be called on {@code

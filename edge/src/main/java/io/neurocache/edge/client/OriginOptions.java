@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The options of an {@link OriginPool}.
+ * The options of an {@code OriginPool}.
  *
  * @param pooling limits on connections
  * @param limits limits on responses
@@ -54,7 +54,7 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
      *     servers close after 5 s or more. This side should close first, so that no request is sent
      *     to a closing connection
      * @param maxAge how long a connection accepts new requests. A DNS change takes effect after
-     *     this time plus that for which {@link HostResolver} and the JVM cache names, 35 s
+     *     this time plus that for which {@code HostResolver} and the JVM cache names, 35 s
      */
     public record Pooling(
             int maxConnections,

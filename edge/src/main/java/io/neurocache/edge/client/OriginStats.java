@@ -64,7 +64,7 @@ public final class OriginStats {
             };
         }
 
-        static Result of(int status) {
+        public static Result of(int status) {
             return switch (status / 100) {
                 case 0 -> CANCELED;
                 case 1 -> SWITCHED;
@@ -75,7 +75,7 @@ public final class OriginStats {
             };
         }
 
-        static Result of(OriginFailure.Kind failure) {
+        public static Result of(OriginFailure.Kind failure) {
             return switch (failure) {
                 case UNREACHABLE, UNTRUSTED, ABSENT -> CONNECT;
                 case TIMEOUT -> TIMEOUT;
@@ -94,13 +94,13 @@ public final class OriginStats {
      */
     public record Outage(long sinceMillis, String reason) {}
 
-    OriginStats() {
+    public OriginStats() {
         for (Result result : Result.values()) {
             results.put(result, new LongAdder());
         }
     }
 
-    void ended(Result result) {
+    public void ended(Result result) {
         adder(result).increment();
     }
 
@@ -109,29 +109,29 @@ public final class OriginStats {
     }
 
     /** A response head arrived this long after the call started. */
-    void responded(long nanos) {
+    public void responded(long nanos) {
         latencies.record(nanos);
     }
 
     /** An address responded, whatever the status. */
-    void succeeded() {
+    public void succeeded() {
         if (ofCalls.get() != null) {
             ofCalls.set(null);
         }
     }
 
     /** A call or a health check got no response. */
-    void failed(String reason) {
+    public void failed(String reason) {
         ofCalls.compareAndSet(null, new Outage(System.currentTimeMillis(), reason));
     }
 
     /** The health path responded as it should, or is no longer checked. */
-    void probeSucceeded() {
+    public void probeSucceeded() {
         ofProbes.set(null);
     }
 
     /** The health path responded with an error. */
-    void probeFailed(String reason) {
+    public void probeFailed(String reason) {
         ofProbes.compareAndSet(null, new Outage(System.currentTimeMillis(), reason));
     }
 

@@ -5,10 +5,7 @@ import io.neurocache.edge.http.RequestHead;
 import java.util.Collection;
 import java.util.List;
 
-/**
- * Fetches objects from peers: a {@link PeerPool}, or in tests the peers themselves. Safe from any
- * thread.
- */
+/** Fetches objects from peers: a {@code PeerPool}, or in tests the peers themselves. */
 public interface PeerClient {
     /**
      * Sends a GET or HEAD request without a body to a peer. Must be called on {@code loop}, where

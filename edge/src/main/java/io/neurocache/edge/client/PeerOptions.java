@@ -4,7 +4,7 @@ import io.neurocache.base.Check;
 import java.time.Duration;
 
 /**
- * The options of a {@link PeerPool}.
+ * The options of a {@code PeerPool}.
  *
  * @param limits limits on calls and connections
  * @param times timeouts

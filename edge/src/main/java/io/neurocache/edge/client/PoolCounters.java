@@ -2,9 +2,7 @@ package io.neurocache.edge.client;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * The connections of a pool. {@link OriginStats} has the results of calls. Safe from any thread.
- */
+/** The connections of a pool. {@link OriginStats} has the results of calls. */
 public final class PoolCounters {
     /** Connections opened, including TLS handshakes. */
     public final LongAdder connects = new LongAdder();
@@ -18,5 +16,5 @@ public final class PoolCounters {
     /** Calls that have a connection or wait for one now, without probes. */
     public final LongAdder holding = new LongAdder();
 
-    PoolCounters() {}
+    public PoolCounters() {}
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.client.RecordingListener;
+import io.neurocache.edge.client.pool.RecordingListener;
 import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;

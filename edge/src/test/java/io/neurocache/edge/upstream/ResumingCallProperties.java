@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.client.FakeUpstream;
-import io.neurocache.edge.client.FakeUpstream.Behavior;
-import io.neurocache.edge.client.FakeUpstream.Spec;
 import io.neurocache.edge.client.OriginCall;
-import io.neurocache.edge.client.PeerRig;
-import io.neurocache.edge.client.RecordingListener;
+import io.neurocache.edge.client.pool.FakeUpstream;
+import io.neurocache.edge.client.pool.FakeUpstream.Behavior;
+import io.neurocache.edge.client.pool.FakeUpstream.Spec;
+import io.neurocache.edge.client.pool.PeerRig;
+import io.neurocache.edge.client.pool.RecordingListener;
 import io.neurocache.edge.http.Fields;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.client.FakeUpstream;
-import io.neurocache.edge.client.FakeUpstream.Behavior;
-import io.neurocache.edge.client.FakeUpstream.Spec;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
-import io.neurocache.edge.client.PeerRig;
-import io.neurocache.edge.client.RecordingListener;
+import io.neurocache.edge.client.pool.FakeUpstream;
+import io.neurocache.edge.client.pool.FakeUpstream.Behavior;
+import io.neurocache.edge.client.pool.FakeUpstream.Spec;
+import io.neurocache.edge.client.pool.PeerRig;
+import io.neurocache.edge.client.pool.RecordingListener;
 import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;

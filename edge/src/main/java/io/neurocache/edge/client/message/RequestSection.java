@@ -1,0 +1,65 @@
+package io.neurocache.edge.client.message;
+
+import io.netty.handler.codec.Headers;
+import io.netty.util.AsciiString;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HopByHop;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
+import java.util.Locale;
+
+/** Encodes field sections of HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1, RFC 9114 §4.3.1). */
+public final class RequestSection {
+    private static final AsciiString METHOD = AsciiString.cached(":method");
+    private static final AsciiString SCHEME = AsciiString.cached(":scheme");
+    private static final AsciiString AUTHORITY = AsciiString.cached(":authority");
+    private static final AsciiString PATH = AsciiString.cached(":path");
+    private static final AsciiString HTTP = AsciiString.cached("http");
+    private static final AsciiString HTTPS = AsciiString.cached("https");
+    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length");
+    private static final AsciiString TE = AsciiString.cached("te");
+    private static final AsciiString TRAILERS = AsciiString.cached("trailers");
+
+    private RequestSection() {}
+
+    /**
+     * Adds a request that passed {@link RequestWriter#check} to an empty section.
+     *
+     * @param tls whether the connection is encrypted
+     * @param bodyLength as in {@code OriginClient.send}
+     */
+    public static <H extends Headers<CharSequence, CharSequence, H>> H add(
+            H section, RequestHead head, boolean tls, long bodyLength) {
+        section.add(METHOD, new AsciiString(head.method()));
+        section.add(SCHEME, tls ? HTTPS : HTTP);
+        section.add(AUTHORITY, new AsciiString(head.authority()));
+        section.add(PATH, new AsciiString(head.target()));
+        Fields fields = HopByHop.endToEnd(head.fields());
+        for (int i = 0; i < fields.count(); i++) {
+            String name = fields.name(i).toLowerCase(Locale.ROOT);
+            if (!name.equals("host") && !name.equals("content-length")) {
+                section.add(new AsciiString(name), new AsciiString(Tokens.trim(fields.value(i))));
+            }
+        }
+        if (HopByHop.acceptsTrailers(head.fields())) {
+            section.add(TE, TRAILERS);
+        }
+        if (bodyLength > 0 || (bodyLength == 0 && RequestWriter.expectsBody(head.method()))) {
+            section.add(CONTENT_LENGTH, new AsciiString(Long.toString(bodyLength)));
+        }
+        return section;
+    }
+
+    /** Adds trailers that passed {@link RequestWriter#checkFields} to an empty section. */
+    static <H extends Headers<CharSequence, CharSequence, H>> H addTrailers(
+            H section, Fields trailers) {
+        Fields fields = HopByHop.endToEnd(trailers);
+        for (int i = 0; i < fields.count(); i++) {
+            String name = fields.name(i).toLowerCase(Locale.ROOT);
+            if (!RequestWriter.NOT_IN_TRAILERS.contains(name)) {
+                section.add(new AsciiString(name), new AsciiString(Tokens.trim(fields.value(i))));
+            }
+        }
+        return section;
+    }
+}

@@ -1,0 +1,172 @@
+package io.neurocache.edge.client.message;
+
+import io.neurocache.base.Sha256;
+import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Signs requests for objects in private S3-compatible buckets (AWS Signature Version 4).
+ *
+ * <p>Visitors get to read objects and nothing else. Only GET and HEAD are signed, and only without
+ * a query and with a key, because {@code /bucket/} and {@code ?acl} return what is not public.
+ */
+public final class S3Signer {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    private static final String ALGORITHM = "AWS4-HMAC-SHA256";
+    private static final String NO_BODY = hex(Sha256.of(""));
+
+    private S3Signer() {}
+
+    /**
+     * Returns the signed request for an object; other requests are returned unsigned, for which a
+     * private bucket responds with 403.
+     *
+     * @param head with the authority and target that the bucket's server gets
+     * @param bucketPath the start of the target, {@code /bucket} or {@code /bucket/prefix}
+     */
+    public static RequestHead sign(
+            S3Access access, RequestHead head, String bucketPath, Instant now) {
+        Fields.Builder fields = Fields.builder(head.fields().count() + 4);
+        for (int i = 0; i < head.fields().count(); i++) {
+            String name = Tokens.lower(head.fields().name(i));
+            // Servers reject requests with fields of this kind that are not signed.
+            if (!name.startsWith("x-amz-") && !name.equals("authorization")) {
+                fields.add(head.fields().name(i), head.fields().value(i));
+            }
+        }
+        int query = head.target().indexOf('?');
+        String raw = query < 0 ? head.target() : head.target().substring(0, query);
+        String path = encode(decode(raw));
+        if (!head.isRead() || !isObject(path, bucketPath)) {
+            return head.withFields(fields.build());
+        }
+        SortedMap<String, String> signed = new TreeMap<>();
+        signed.put("host", head.authority());
+        signed.put("x-amz-content-sha256", NO_BODY);
+        signed.put("x-amz-date", TIME.format(now));
+        if (!access.sessionToken().isEmpty()) {
+            signed.put("x-amz-security-token", access.sessionToken());
+        }
+        String authorization = authorization(access, head.method(), path, signed);
+        signed.forEach((name, value) -> {
+            if (!name.equals("host")) {
+                fields.add(name, value);
+            }
+        });
+        fields.add("Authorization", authorization);
+        return new RequestHead(
+                head.method(), head.scheme(), head.authority(), path, fields.build());
+    }
+
+    /**
+     * Returns whether a path names an object below the bucket. Some servers resolve dots and double
+     * slashes, which could lead out of it.
+     */
+    private static boolean isObject(String path, String bucketPath) {
+        String key = path.startsWith(bucketPath + "/") ? path.substring(bucketPath.length()) : "/";
+        return key.length() > 1
+                && !(key + "/").contains("//")
+                && !(key + "/").contains("/./")
+                && !(key + "/").contains("/../");
+    }
+
+    /**
+     * Returns the value of {@code Authorization} for a request without a query and body.
+     *
+     * @param path as it is sent, encoded by {@link #encode}
+     * @param signed the fields to sign, with {@code host} and {@code x-amz-date}, in lower case
+     */
+    static String authorization(
+            S3Access access, String method, String path, SortedMap<String, String> signed) {
+        String names = String.join(";", signed.keySet());
+        StringBuilder request = new StringBuilder(method).append('\n').append(path).append("\n\n");
+        signed.forEach((name, value) ->
+                request.append(name).append(':').append(value.strip()).append('\n'));
+        request.append('\n').append(names).append('\n').append(NO_BODY);
+
+        String time = signed.getOrDefault("x-amz-date", "");
+        String day = time.substring(0, "yyyyMMdd".length());
+        String scope = day + "/" + access.region() + "/s3/aws4_request";
+        String text =
+                ALGORITHM + "\n" + time + "\n" + scope + "\n" + hex(Sha256.of(request.toString()));
+        byte[] key = ("AWS4" + access.secretKey()).getBytes(StandardCharsets.UTF_8);
+        for (String part : scope.split("/", -1)) {
+            key = hmac(key, part);
+        }
+        return ALGORITHM
+                + " Credential="
+                + access.accessKey()
+                + "/"
+                + scope
+                + ",SignedHeaders="
+                + names
+                + ",Signature="
+                + hex(hmac(key, text));
+    }
+
+    /** Decodes percent-encoded bytes. Other characters, each one byte, stay as they are. */
+    private static String decode(String path) {
+        StringBuilder decoded = new StringBuilder(path.length());
+        for (int i = 0; i < path.length(); i++) {
+            char c = path.charAt(i);
+            if (c == '%' && i + 2 < path.length() && isHex(path, i + 1) && isHex(path, i + 2)) {
+                decoded.append((char) HexFormat.fromHexDigits(path, i + 1, i + 3));
+                i += 2;
+            } else {
+                decoded.append(c);
+            }
+        }
+        return decoded.toString();
+    }
+
+    private static boolean isHex(String text, int index) {
+        return HexFormat.isHexDigit(text.charAt(index));
+    }
+
+    /** Encodes all bytes except unreserved characters and slashes, as S3 does for signatures. */
+    private static String encode(String path) {
+        StringBuilder encoded = new StringBuilder(path.length() + 16);
+        for (int i = 0; i < path.length(); i++) {
+            char c = path.charAt(i);
+            boolean isPlain =
+                    (c >= 'a' && c <= 'z')
+                            || (c >= 'A' && c <= 'Z')
+                            || (c >= '0' && c <= '9')
+                            || "-._~/".indexOf(c) >= 0;
+            if (isPlain) {
+                encoded.append(c);
+            } else {
+                encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
+            }
+        }
+        return encoded.toString();
+    }
+
+    private static byte[] hmac(byte[] key, String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, "HmacSHA256"));
+            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has HmacSHA256", e);
+        }
+    }
+
+    private static String hex(byte[] bytes) {
+        return HexFormat.of().formatHex(bytes);
+    }
+}

@@ -1,0 +1,129 @@
+package io.neurocache.edge.client.pool;
+
+import io.neurocache.edge.client.OriginStats;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The requests at one address: those in progress, how many of them may be repeated at another one,
+ * and how the others ended. Also the protocol that the address spoke last. Safe from any thread.
+ *
+ * <p>A request that an origin has received may have caused work there. Without a limit, a group of
+ * slow origins would get each request several times, and become slower. Most origins also go on
+ * with a request that is canceled, so the rate of cancellations is limited, too.
+ */
+final class AddressLoad {
+    /** Requests may be repeated as long as these are at most a fifth of all, plus ten. */
+    private static final int PER_REQUEST = 1;
+
+    private static final int PER_REPETITION = 5;
+    private static final int MAX_CREDIT = 10 * PER_REPETITION;
+
+    /** Ten requests a second may be canceled, and a hundred at once. */
+    private static final long CANCELLATION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final int MAX_CANCELLATIONS = 100;
+
+    /** When the cancellations so far are paid for, by {@link PooledCall#nanoTime}. */
+    private final AtomicLong paidNanos = new AtomicLong();
+
+    /** The calls of routes with {@code max-requests}. Guarded by itself. */
+    private final Slots limited = new Slots();
+
+    private final AtomicInteger active = new AtomicInteger();
+    private final OriginStats stats = new OriginStats();
+    private final AtomicInteger credit = new AtomicInteger(MAX_CREDIT);
+
+    private volatile boolean speaksHttp2;
+
+    /** When the last response head arrived, by {@link PooledCall#nanoTime}; at first long ago. */
+    private volatile long respondedNanos = Long.MIN_VALUE / 2;
+
+    OriginStats stats() {
+        return stats;
+    }
+
+    /** Returns whether the last connection on which HTTP/2 was offered uses it. */
+    boolean speaksHttp2() {
+        return speaksHttp2;
+    }
+
+    void setSpeaksHttp2(boolean now) {
+        speaksHttp2 = now;
+    }
+
+    void responded(long nowNanos) {
+        respondedNanos = nowNanos;
+    }
+
+    boolean hasRespondedSince(long nanos) {
+        return respondedNanos - nanos > 0;
+    }
+
+    int active() {
+        return active.get();
+    }
+
+    /**
+     * Counts a new request. Returns false if there are too many.
+     *
+     * @param max the maximum number; 0 for no limit
+     */
+    boolean start(int max) {
+        int now = active.incrementAndGet();
+        if (max > 0 && now > max) {
+            active.decrementAndGet();
+            return false;
+        }
+        credit.updateAndGet(old -> Math.min(MAX_CREDIT, old + PER_REQUEST));
+        return true;
+    }
+
+    /**
+     * Counts a call against a positive maximum. If that is reached, ends a call of a client that
+     * has far more, or returns false. {@link #end(PooledCall)} must follow otherwise.
+     */
+    boolean start(PooledCall call, int max) {
+        synchronized (limited) {
+            if (!start(max)) {
+                PooledCall loser = limited.excess(call.client(), max, _ -> true);
+                if (loser == null) {
+                    return false;
+                }
+                limited.remove(loser);
+                loser.revokeLater();
+                start(0);
+            }
+            limited.add(call);
+            return true;
+        }
+    }
+
+    /** Counts the end of a call that was counted against a maximum. */
+    void end(PooledCall call) {
+        synchronized (limited) {
+            limited.remove(call);
+            end();
+        }
+    }
+
+    /** Counts the end of a request. */
+    void end() {
+        active.decrementAndGet();
+    }
+
+    /** Returns whether a request that this address has received may be repeated. */
+    boolean takeRepetition() {
+        return credit.getAndUpdate(old -> old < PER_REPETITION ? old : old - PER_REPETITION)
+                >= PER_REPETITION;
+    }
+
+    /** Returns whether a request that this address is working on may be canceled. */
+    boolean takeCancellation(long nowNanos) {
+        long paid = paidNanos.get();
+        long debt = Math.max(0, paid - nowNanos) + CANCELLATION_NANOS;
+        return debt <= MAX_CANCELLATIONS * CANCELLATION_NANOS
+                && paidNanos.compareAndSet(paid, nowNanos + debt);
+    }
+}

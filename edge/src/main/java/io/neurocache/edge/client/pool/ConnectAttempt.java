@@ -1,0 +1,152 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.util.concurrent.Future;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.config.HostPort;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An attempt to open a connection: DNS and all handshakes within one deadline.
+ *
+ * <p>The IP addresses of a host are tried one after the other. {@code localhost} often has two, of
+ * which only one listens.
+ */
+abstract class ConnectAttempt {
+    private static final long MIN_SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    final ConnectionPool owner;
+    final @Nullable PooledCall call;
+    final long timeoutNanos;
+    private final HostPort address;
+    private final long deadlineNanos;
+    private List<InetAddress> candidates = List.of();
+    private int tried;
+    private boolean over;
+    private @Nullable Future<?> timer;
+    private @Nullable Channel socket;
+
+    ConnectAttempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
+        this.owner = owner;
+        this.call = call;
+        this.timeoutNanos = timeoutNanos;
+        this.address = owner.connector().address();
+        this.deadlineNanos = owner.loop().ticker().nanoTime() + timeoutNanos;
+    }
+
+    /**
+     * Opens a socket for one IP address.
+     *
+     * @param shareNanos its share of the remaining time
+     */
+    abstract ChannelFuture open(InetSocketAddress target, long shareNanos);
+
+    /** Continues with the open socket, up to {@link #succeeded}, {@link #next} or {@link #fail}. */
+    abstract void handshake(Channel opened);
+
+    void start() {
+        if (!over) {
+            String late = "no connection within " + timeoutNanos / 1_000_000 + " ms";
+            timer =
+                    owner.loop()
+                            .schedule(
+                                    () -> fail(Kind.UNREACHABLE, late),
+                                    timeoutNanos,
+                                    TimeUnit.NANOSECONDS);
+            owner.names().resolve(address.host(), owner.loop(), this::resolved);
+        }
+    }
+
+    private void resolved(HostResolver.Result result) {
+        if (over) {
+            return;
+        }
+        switch (result) {
+            case HostResolver.Unknown(String reason) -> fail(Kind.UNREACHABLE, reason);
+            case HostResolver.Known(List<InetAddress> found) -> {
+                candidates = found;
+                connect();
+            }
+        }
+    }
+
+    private void connect() {
+        long leftNanos = Math.max(0, deadlineNanos - owner.loop().ticker().nanoTime());
+        long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
+        InetAddress target = candidates.get(tried++);
+        ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);
+        Channel opened = opening.channel();
+        socket = opened;
+        opening.addListener(done -> {
+            if (!done.isSuccess()) {
+                next(opened, reason(done.cause()));
+            } else if (isCurrent(opened)) {
+                handshake(opened);
+            }
+        });
+    }
+
+    /** Returns whether the attempt still waits for this socket. */
+    boolean isCurrent(Channel opened) {
+        return !over && opened.equals(socket);
+    }
+
+    /** Abandons a socket for the next IP address, if there is one. */
+    void next(Channel opened, String reason) {
+        if (isCurrent(opened) && tried < candidates.size()) {
+            closeSocket();
+            connect();
+        } else if (isCurrent(opened)) {
+            fail(Kind.UNREACHABLE, reason);
+        }
+    }
+
+    /** Ends the attempt and leaves the socket open. The caller passes it to the pool. */
+    void succeeded() {
+        finish();
+        owner.names().prefer(address.host(), candidates.get(tried - 1));
+    }
+
+    void fail(Kind kind, String reason) {
+        if (!over) {
+            cancel();
+            failed(FailedAttempt.unconnected(kind, reason));
+        }
+    }
+
+    /** Reports the failure to the pool. */
+    void failed(FailedAttempt failure) {
+        owner.openFailed(call, failure);
+    }
+
+    /** Ends the attempt without notifying the pool. */
+    void cancel() {
+        finish();
+        closeSocket();
+    }
+
+    private void finish() {
+        over = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    private void closeSocket() {
+        Channel opened = socket;
+        socket = null;
+        if (opened != null) {
+            var _ = opened.close();
+        }
+    }
+
+    static String reason(@Nullable Throwable thrown) {
+        return thrown == null ? "cannot connect" : OriginFailure.reason(thrown);
+    }
+}

@@ -1,0 +1,273 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionPrefaceAndSettingsFrameWrittenEvent;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameCodec;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2FrameStream;
+import io.netty.handler.codec.http2.Http2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2SettingsFrame;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import io.neurocache.edge.client.BufferBudget;
+import io.neurocache.edge.client.OriginFailure;
+import java.util.concurrent.TimeUnit;
+
+/** An HTTP/2 connection to an origin. */
+final class Http2OriginConnection extends SharedConnection {
+
+    /** The maximum number of concurrent requests, if the origin does not allow fewer. */
+    private static final int MAX_REQUESTS = 100;
+
+    /**
+     * How much an origin may send of a response before it is read, at first and at most. With 4
+     * MiB, a response arrives at 300 Mbit/s if the origin is 100 ms away.
+     */
+    static final int MIN_WINDOW_BYTES = 64 << 10;
+
+    private static final int MAX_WINDOW_BYTES = 4 << 20;
+
+    /** No limit: clients that read slowly must not hold up others. */
+    private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+
+    /** Writes whole frames; Netty's default of 1 KiB makes sixteen times as many. */
+    private static final int CHUNK_BYTES = 16 << 10;
+
+    /** Frames such as SETTINGS and PING that an origin may send without any for a request. */
+    private static final int MAX_CONTROL_FRAMES = 1000;
+
+    static final String CLOSED_BY_ORIGIN = "the origin closed the connection";
+
+    /**
+     * The number of reset requests after which the connection accepts no more. Origins close
+     * connections with many of them, as an attack (CVE-2023-44487): a few clients that disconnect
+     * could then end the requests of others.
+     */
+    private static final int MAX_RESETS = 50;
+
+    private final Channel channel;
+    private final Http2FrameCodec codec;
+    private final boolean tls;
+    private final BufferBudget readAhead;
+
+    private final Received received = new Received();
+
+    private int maxRequests = MAX_REQUESTS;
+    private int controlFrames;
+
+    private boolean isFlushPlanned;
+
+    private boolean isViolated;
+
+    private Http2OriginConnection(
+            ConnectionPool owner,
+            Channel channel,
+            Http2FrameCodec codec,
+            boolean tls,
+            BufferBudget readAhead) {
+        super(owner, MAX_RESETS);
+        this.channel = channel;
+        this.codec = codec;
+        this.tls = tls;
+        this.readAhead = readAhead;
+    }
+
+    /** Adds the handlers of a connection to the end of a pipeline. */
+    static Http2OriginConnection addTo(
+            Channel channel, ConnectionPool owner, boolean tls, BufferBudget readAhead) {
+        Http2FrameCodec codec =
+                new CodecBuilder()
+                        .initialSettings(
+                                new Http2Settings()
+                                        .pushEnabled(false)
+                                        .maxHeaderListSize(owner.limits().maxHeadBytes())
+                                        .initialWindowSize(MIN_WINDOW_BYTES))
+                        .flushPreface(false)
+                        .build();
+        Http2OriginConnection connection =
+                new Http2OriginConnection(owner, channel, codec, tls, readAhead);
+        channel.pipeline()
+                .addLast(
+                        connection.received,
+                        codec,
+                        new Http2MultiplexHandler(new NoPush()),
+                        connection);
+        return connection;
+    }
+
+    /** Builds a codec that writes whole frames. */
+    private static final class CodecBuilder extends Http2FrameCodecBuilder {
+        CodecBuilder() {
+            DefaultHttp2Connection connection = new DefaultHttp2Connection(false);
+            UniformStreamByteDistributor scheduler = new UniformStreamByteDistributor(connection);
+            scheduler.minAllocationChunk(CHUNK_BYTES);
+            connection
+                    .remote()
+                    .flowController(new DefaultHttp2RemoteFlowController(connection, scheduler));
+            connection(connection);
+        }
+    }
+
+    /** Returns whether it closed because the origin violated the protocol. */
+    boolean isViolated() {
+        return isViolated;
+    }
+
+    boolean isTls() {
+        return tls;
+    }
+
+    @Override
+    boolean mayOpenStream() {
+        return streams.size() < maxRequests
+                && (!streams.isEmpty() || ConnectionPool.isEstablished(channel));
+    }
+
+    @Override
+    SharedStream createStream(PooledCall call) {
+        return new Http2OriginStream(this, call);
+    }
+
+    /** Opens the channel of a stream. */
+    Future<Http2StreamChannel> open(Http2OriginStream stream) {
+        return new Http2StreamChannelBootstrap(channel).handler(stream).open();
+    }
+
+    /** Flushes the frames of all requests at the end of this event loop iteration, in one write. */
+    void flushLater() {
+        if (!isFlushPlanned) {
+            isFlushPlanned = true;
+            owner.loop().execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        isFlushPlanned = false;
+        channel.flush();
+    }
+
+    /**
+     * Doubles the flow-control window of a response that is read as fast as it arrives.
+     *
+     * @return the bytes that were reserved for it in the budget for reading ahead; 0 if the window
+     *     stays as it is
+     */
+    int widen(Http2FrameStream stream, int windowBytes) {
+        Http2Connection state = codec.connection();
+        Http2Stream open = state.stream(stream.id());
+        if (open == null || windowBytes >= MAX_WINDOW_BYTES || !readAhead.reserve(windowBytes)) {
+            return 0;
+        }
+        try {
+            state.local().flowController().incrementWindowSize(open, windowBytes);
+        } catch (Http2Exception e) {
+            throw new IllegalStateException("the window must be valid", e);
+        }
+        return windowBytes;
+    }
+
+    /**
+     * Bypasses the codec, which would wait until the origin has read everything. It may never do
+     * that.
+     */
+    @Override
+    void shutDown(String reason) {
+        var _ = channel.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
+        var _ = channel.pipeline().context(received).close();
+    }
+
+    @Override
+    void probe(long silentNanos) {
+        if (silentPeriods == 1) {
+            var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(0));
+        } else {
+            long millis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
+            close("the origin sent nothing for " + millis + " ms, not even an answer to PING");
+        }
+    }
+
+    /** Receives the frames that belong to no request. */
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object frame) {
+        controlFrames++;
+        if (frame instanceof Http2SettingsFrame settings) {
+            Long max = settings.settings().maxConcurrentStreams();
+            maxRequests = max == null ? maxRequests : (int) Math.min(max, MAX_REQUESTS);
+        } else if (frame instanceof Http2GoAwayFrame) {
+            retire();
+        }
+        ReferenceCountUtil.release(frame);
+        if (controlFrames > MAX_CONTROL_FRAMES) {
+            close("the origin sent more than " + MAX_CONTROL_FRAMES + " frames for no request");
+        }
+    }
+
+    /** Releases what {@link #widen} has reserved. */
+    void release(int bytes) {
+        readAhead.release(bytes);
+    }
+
+    /** Called when a frame of a response has arrived. */
+    void progressed() {
+        controlFrames = 0;
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof Http2ConnectionPrefaceAndSettingsFrameWrittenEvent) {
+            var _ = ctx.writeAndFlush(new DefaultHttp2WindowUpdateFrame(CONNECTION_WINDOW_BYTES));
+        }
+        if (event instanceof SslCloseCompletionEvent) {
+            close(CLOSED_BY_ORIGIN);
+        }
+        ReferenceCountUtil.release(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        close(CLOSED_BY_ORIGIN);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        isViolated = Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null;
+        String reason = OriginFailure.reason(cause);
+        close(isViolated ? "the response is not valid HTTP/2: " + reason : reason);
+    }
+
+    /** Notices that bytes arrive, before they are decoded. */
+    private final class Received extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            received();
+            ctx.fireChannelRead(message);
+        }
+    }
+
+    /** Handles streams that the origin opens. The codec rejects them, because push is disabled. */
+    private static final class NoPush extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel pushed) {
+            var _ = pushed.close();
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
+import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
+import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
+import io.netty.handler.codec.http3.Http3ErrorCode;
+import io.netty.handler.codec.http3.Http3GoAwayFrame;
+import io.netty.handler.codec.http3.Http3Settings;
+import io.netty.handler.codec.http3.Http3SettingsFrame;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
+import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
+import io.netty.handler.codec.quic.QuicStreamType;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.transport.PeerSocketMonitor;
+import java.util.List;
+
+/**
+ * An HTTP/3 connection to a peer.
+ *
+ * <p>A killed peer sends no GOAWAY, and a restarted one silently drops packets of connections that
+ * it does not know. So while a call waits on a silent connection, a frame is sent that the peer
+ * must acknowledge. If nothing arrives for two more periods, the connection is closed. QUIC
+ * acknowledges within about 25 ms, however long the response takes.
+ */
+final class Http3PeerConnection extends SharedConnection {
+    private static final int MAX_FIELD_SECTION_BYTES = 512 << 10;
+
+    /**
+     * Netty 4.2.18 keeps the entry of a stream that ended without FIN until the connection closes,
+     * so a connection is replaced after this many of them.
+     */
+    private static final int MAX_BROKEN_STREAMS = 256;
+
+    /** A peer ignores such a frame (RFC 9114 §7.2.8), but acknowledges its packet. */
+    private static final long RESERVED_TYPE = 0x1f + 0x21;
+
+    private static final String CLOSED_BY_PEER = "the peer closed the connection";
+
+    private final QuicChannel channel;
+    private final int maxStreams;
+
+    private Http3PeerConnection(ConnectionPool owner, QuicChannel channel, int maxStreams) {
+        super(owner, MAX_BROKEN_STREAMS);
+        this.channel = channel;
+        this.maxStreams = maxStreams;
+    }
+
+    /** Adds the handlers of a connection to a channel that is about to connect. */
+    static void addTo(QuicChannel channel, ConnectionPool owner, int maxStreams) {
+        Http3PeerConnection connection = new Http3PeerConnection(owner, channel, maxStreams);
+        Http3SettingsFrame settings =
+                new DefaultHttp3SettingsFrame(
+                        new Http3Settings()
+                                .maxFieldSectionSize(MAX_FIELD_SECTION_BYTES)
+                                .qpackMaxTableCapacity(0)
+                                .qpackBlockedStreams(0));
+        channel.pipeline()
+                .addLast(
+                        connection,
+                        new Http3ClientConnectionHandler(
+                                connection.new Control(), null, null, settings, true));
+    }
+
+    /** Takes over the socket when the handshake is complete. */
+    void opened(Channel socket, PeerSocketMonitor monitor) {
+        channel.closeFuture()
+                .addListener(_ -> {
+                    var _ = socket.close();
+                });
+        monitor.onReceived(this::received);
+        monitor.onRefused(() -> close("connection refused"));
+        checkIdle();
+    }
+
+    @Override
+    boolean mayOpenStream() {
+        return channel.isActive()
+                && streams.size() < maxStreams
+                && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0;
+    }
+
+    @Override
+    SharedStream createStream(PooledCall call) {
+        if (streams.isEmpty()) {
+            // The request is the probe.
+            silentPeriods = 1;
+        }
+        return new Http3PeerStream(this, channel, call);
+    }
+
+    @Override
+    void probe(long silentNanos) {
+        QuicStreamChannel control = Http3.getLocalControlStream(channel);
+        if (silentPeriods > 2) {
+            close("no packet received within " + 2 * owner.pingNanos() / 1_000_000 + " ms");
+        } else if (silentPeriods == 1 && control != null) {
+            var _ =
+                    control.writeAndFlush(
+                            new DefaultHttp3UnknownFrame(RESERVED_TYPE, Unpooled.EMPTY_BUFFER));
+        }
+    }
+
+    @Override
+    void shutDown(String reason) {
+        var _ = channel.close(true, Http3ErrorCode.H3_NO_ERROR.code(), Unpooled.EMPTY_BUFFER);
+        List.copyOf(streams).forEach(stream -> stream.broken(reason));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof QuicStreamLimitChangedEvent) {
+            owner.serveWaiting();
+        } else if (event instanceof QuicConnectionCloseEvent) {
+            // QUIC keeps a closed connection for a while. Pending data is read in this iteration.
+            owner.loop().execute(() -> close(CLOSED_BY_PEER));
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        close(CLOSED_BY_PEER);
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        close(OriginFailure.reason(cause));
+    }
+
+    /** Receives the frames of the peer's control stream. */
+    private final class Control extends SimpleChannelInboundHandler<Object> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, Object frame) {
+            if (frame instanceof Http3GoAwayFrame goAway) {
+                retire();
+                for (SharedStream stream : List.copyOf(streams)) {
+                    if (stream.channel instanceof QuicStreamChannel quic
+                            && quic.streamId() >= goAway.id()) {
+                        stream.refused("the peer is shutting down");
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http3.DefaultHttp3Headers;
+import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
+import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.http3.Http3DataFrame;
+import io.netty.handler.codec.http3.Http3ErrorCode;
+import io.netty.handler.codec.http3.Http3Exception;
+import io.netty.handler.codec.http3.Http3Headers;
+import io.netty.handler.codec.http3.Http3HeadersFrame;
+import io.netty.handler.codec.http3.Http3RequestStreamInitializer;
+import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamResetException;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.message.RequestSection;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.RequestHead;
+
+/** A request without a body on a stream of an HTTP/3 connection to a peer. */
+final class Http3PeerStream extends SharedStream {
+    private static final EndWithRequest END_WITH_REQUEST = new EndWithRequest();
+
+    private final Http3PeerConnection connection;
+    private final QuicChannel quic;
+
+    Http3PeerStream(Http3PeerConnection connection, QuicChannel quic, PooledCall call) {
+        super(connection, HttpVersion.HTTP_3, call);
+        this.connection = connection;
+        this.quic = quic;
+    }
+
+    @Override
+    Future<? extends Channel> open() {
+        return Http3.newRequestStream(
+                quic,
+                new Http3RequestStreamInitializer() {
+                    @Override
+                    protected void initRequestStream(QuicStreamChannel stream) {
+                        stream.pipeline().addFirst(END_WITH_REQUEST).addLast(Http3PeerStream.this);
+                    }
+                });
+    }
+
+    @Override
+    ChannelFuture writeHead(Channel stream, RequestHead head) {
+        Http3Headers section = RequestSection.add(new DefaultHttp3Headers(false), head, true, 0);
+        return stream.writeAndFlush(new DefaultHttp3HeadersFrame(section));
+    }
+
+    @Override
+    boolean isRequestComplete() {
+        return true;
+    }
+
+    @Override
+    boolean waitsForCaller() {
+        return false;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return false;
+    }
+
+    @Override
+    public void sendBody(ByteBuf data) {
+        data.release();
+    }
+
+    @Override
+    public void endBody(Fields trailers) {}
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object frame) {
+        responseStarted = true;
+        switch (frame) {
+            case Http3HeadersFrame headers -> response.headers(headers.headers(), false);
+            case Http3DataFrame data -> response.data(data.content());
+            default -> ReferenceCountUtil.release(frame);
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            response.end();
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        broken("the stream was closed");
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof QuicStreamResetException reset) {
+            broken("the peer reset the stream, code " + reset.applicationProtocolCode());
+        } else if (cause instanceof Http3Exception) {
+            fail(
+                    Kind.MALFORMED,
+                    "the response is not valid HTTP/3: " + OriginFailure.reason(cause));
+        } else {
+            broken(OriginFailure.reason(cause));
+        }
+    }
+
+    @Override
+    void release(Channel stream, boolean reset) {
+        if (reset && stream instanceof QuicStreamChannel open) {
+            int code = Http3ErrorCode.H3_REQUEST_CANCELLED.code();
+            connection.wasReset();
+            var _ = open.shutdownInput(code);
+            if (!open.isOutputShutdown()) {
+                var _ = open.shutdownOutput(code);
+            }
+            var _ = open.close();
+        }
+    }
+
+    /**
+     * Ends the stream with its first frame, which is the whole request. This saves a packet, and a
+     * server that waits for the end of a GET can respond sooner.
+     */
+    @Sharable
+    private static final class EndWithRequest extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            var _ =
+                    message instanceof ByteBuf bytes
+                            ? ctx.write(new DefaultQuicStreamFrame(bytes, true), promise)
+                            : ctx.write(message, promise);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.message.ResponseFraming;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A call to a peer. It fails at once where it would have to wait long, so that the next upstream is
+ * asked.
+ */
+final class PeerCall extends PooledCall {
+    /** Their flow-control windows are half of that of the connection. */
+    private static final int MAX_PAUSED_STREAMS = 16;
+
+    private final PeerPool pool;
+    private final PeerAddress peer;
+    private final PeerOptions.Times times;
+
+    PeerCall(
+            PeerPool pool,
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead head,
+            OriginListener listener) {
+        super(loop, head, 0, Caller.EDGE, listener);
+        this.pool = pool;
+        this.peer = peer;
+        this.times = pool.options().times();
+    }
+
+    @Override
+    void acquire(boolean fresh) {
+        ConnectionPool connections = pool.connections().at(loop(), new QuicConnector(pool, peer));
+        if (fresh) {
+            connections.counters().repeats.increment();
+        }
+        SharedConnection connection = connections.accepting();
+        boolean isServed = connection != null || pool.connect(connections, peer);
+        if (connection == null && pool.tracker().isSuspect(peer)) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(pool.tracker().leftNanos(peer));
+            String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
+            reject(Kind.UNREACHABLE, "it failed recently, " + next);
+        } else if (!isServed) {
+            int max = pool.options().limits().maxConnections();
+            reject(Kind.OVERLOADED, "all " + max + " peer connections are in use");
+        } else if (connection != null && connection.pausedStreams() >= MAX_PAUSED_STREAMS) {
+            reject(Kind.OVERLOADED, "slow clients block this peer's connection");
+        } else if (connections.isQueueFull()) {
+            reject(Kind.OVERLOADED, "too many calls are waiting for this peer");
+        } else {
+            enter(connections, fresh);
+        }
+    }
+
+    private void reject(Kind kind, String detail) {
+        attemptFailed(FailedAttempt.unconnected(kind, detail));
+    }
+
+    @Override
+    RequestHead addressedHead() {
+        RequestHead head = head();
+        return head.authority().isEmpty()
+                ? new RequestHead(
+                        head.method(), head.scheme(), upstream(), head.target(), head.fields())
+                : head;
+    }
+
+    @Override
+    long connectNanos() {
+        return times.connect().toNanos();
+    }
+
+    @Override
+    long silenceNanos() {
+        return Math.min(times.head().toNanos(), times.stall().toNanos());
+    }
+
+    /** If only one client waits, the peer decides how long the head may take. */
+    @Override
+    long maxSilenceNanos(ResponseFraming framing, boolean isOpen) {
+        Duration head = waitsForClient() ? MAX_STREAM_SILENCE : times.head();
+        return (hasResponse() ? times.stall() : head).toNanos();
+    }
+
+    @Override
+    ResponseHead responded(ResponseHead response) {
+        pool.tracker().responded(peer, connectedForNanos());
+        return response;
+    }
+
+    /** Safe, because only GET and HEAD are sent (RFC 9110 §9.2.2). */
+    @Override
+    boolean mayRetry(FailedAttempt failedAttempt) {
+        return failedAttempt.kind() == Kind.CLOSED && !hasResponse();
+    }
+
+    @Override
+    boolean failOver(FailedAttempt failedAttempt) {
+        if (failedAttempt.kind() == Kind.TIMEOUT && !hasResponse()) {
+            // It is slow, but not down.
+            pool.tracker().responded(peer, connectedForNanos());
+        }
+        return false;
+    }
+
+    @Override
+    public String upstream() {
+        return peer.hostAndPort();
+    }
+}

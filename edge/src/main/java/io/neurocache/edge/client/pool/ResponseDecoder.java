@@ -1,0 +1,119 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.util.AsciiString;
+import io.netty.util.ReferenceCountUtil;
+import io.neurocache.edge.http.Fields;
+import java.util.Iterator;
+import java.util.Map;
+
+/**
+ * A response decoder that rejects what Netty would repair, and shows its connection all bytes
+ * before decoding them.
+ */
+final class ResponseDecoder extends HttpResponseDecoder {
+    /** A status line, or the line with the size and extensions of a chunk. */
+    private static final int MAX_LINE_BYTES = 8 * 1024;
+
+    /** More than one socket read delivers, so that the listener gets one buffer per read. */
+    private static final int MAX_CONTENT_BYTES = 1024 * 1024;
+
+    private final OriginConnection originConnection;
+    private boolean answersHead;
+
+    ResponseDecoder(OriginConnection originConnection, int maxHeadBytes) {
+        super(
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(MAX_LINE_BYTES)
+                        .setMaxHeaderSize(maxHeadBytes)
+                        .setMaxChunkSize(MAX_CONTENT_BYTES)
+                        .setAllowDuplicateContentLengths(false)
+                        .setStrictLineParsing(true)
+                        .setUseRfc9112TransferEncoding(true)
+                        .setValidateHeaders(true));
+        this.originConnection = originConnection;
+    }
+
+    /**
+     * Sets the method of the next request. A response to HEAD has no body, whatever its fields say.
+     */
+    void expect(String method) {
+        answersHead = method.equals("HEAD");
+    }
+
+    /** Returns whether there are bytes that belong to no response. */
+    boolean hasLeftover() {
+        return actualReadableBytes() > 0;
+    }
+
+    /** Converts field lines from Netty's type. */
+    static Fields fields(HttpHeaders headers) {
+        if (headers.isEmpty()) {
+            return Fields.EMPTY;
+        }
+        Fields.Builder lines = Fields.builder();
+        Iterator<Map.Entry<CharSequence, CharSequence>> each = headers.iteratorCharSequence();
+        while (each.hasNext()) {
+            Map.Entry<CharSequence, CharSequence> line = each.next();
+            lines.add(line.getKey().toString(), line.getValue().toString());
+        }
+        return lines.build();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        if (message instanceof ByteBuf bytes && !originConnection.bytesArrived(bytes)) {
+            ReferenceCountUtil.release(message);
+            return;
+        }
+        super.channelRead(ctx, message);
+    }
+
+    @Override
+    protected boolean isContentAlwaysEmpty(HttpMessage message) {
+        // Netty would read the key of a WebSocket draft of 2010 after a 101.
+        return answersHead
+                || (message instanceof HttpResponse response && response.status().code() == 101)
+                || super.isContentAlwaysEmpty(message);
+    }
+
+    /** Netty accepts {@code +200} and any {@code HTTP/x.y}, which RFC 9112 §4 does not allow. */
+    @Override
+    protected HttpMessage createMessage(String[] words) {
+        boolean version = words[0].equals("HTTP/1.1") || words[0].equals("HTTP/1.0");
+        if (!version || !isStatus(words[1])) {
+            throw new IllegalArgumentException("the status line is not HTTP/1.x");
+        }
+        return super.createMessage(words);
+    }
+
+    /**
+     * Netty skips everything between a space and the colon, so {@code Content-Length x:} would be
+     * accepted as a length.
+     */
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        if (line[start + length] != ':') {
+            throw new IllegalArgumentException("a field name contains a space");
+        }
+        return super.splitHeaderName(line, start, length);
+    }
+
+    private static boolean isStatus(String word) {
+        return word.length() == 3
+                && word.charAt(0) >= '1'
+                && word.charAt(0) <= '9'
+                && isDigit(word.charAt(1))
+                && isDigit(word.charAt(2));
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+}

@@ -1,0 +1,158 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.neurocache.edge.client.transport.SilenceTimer;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An HTTP/2 or HTTP/3 connection, which many requests share.
+ *
+ * <pre>
+ *   from      to        cause
+ *   OPEN      DRAINING  GOAWAY, a refused stream, many resets, or the pool is closed
+ *   OPEN      CLOSED    no request within the idle time
+ *   DRAINING  CLOSED    the last request has ended
+ *   any       CLOSED    the transport or the protocol failed, or the server is unresponsive
+ * </pre>
+ */
+abstract class SharedConnection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedConnection.class);
+
+    final ConnectionPool owner;
+    final Set<SharedStream> streams = new LinkedHashSet<>();
+
+    /** For how many periods of {@link ConnectionPool#pingNanos} nothing has arrived. */
+    int silentPeriods;
+
+    private final SilenceTimer silence;
+    private final long madeNanos;
+    private int resetsLeft;
+    private boolean isReused;
+    private boolean isDraining;
+    private @Nullable String closeReason;
+
+    /**
+     * Creates an open connection.
+     *
+     * @param maxResets the number of reset streams after which it accepts no more requests
+     */
+    SharedConnection(ConnectionPool owner, int maxResets) {
+        this.owner = owner;
+        this.resetsLeft = maxResets;
+        this.madeNanos = owner.loop().ticker().nanoTime();
+        this.silence = new SilenceTimer(owner.loop(), this::silent);
+    }
+
+    /** Returns whether the server and the transport allow another stream now. */
+    abstract boolean mayOpenStream();
+
+    abstract SharedStream createStream(PooledCall call);
+
+    /** Probes the server or closes the connection, after a period of silence with requests. */
+    abstract void probe(long silentNanos);
+
+    /** Closes the channel at once. */
+    abstract void shutDown(String reason);
+
+    /** Returns whether it has served another request than the current one. */
+    boolean isReused() {
+        return isReused;
+    }
+
+    /** Returns whether it accepts no more requests. */
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    /** Returns why it closed; null while it is open. */
+    @Nullable String closeReason() {
+        return closeReason;
+    }
+
+    /** Returns whether it can take another request and is not older than this. */
+    boolean hasRoom(long maxAgeNanos) {
+        return !isDraining
+                && owner.loop().ticker().nanoTime() - madeNanos < maxAgeNanos
+                && mayOpenStream();
+    }
+
+    /** Returns the number of responses that wait for slow clients. */
+    long pausedStreams() {
+        return streams.stream().filter(stream -> stream.call.isPaused()).count();
+    }
+
+    /** Returns a stream for a call, which begins it. */
+    SharedStream newStream(PooledCall call) {
+        if (streams.isEmpty()) {
+            silence.start(owner.pingNanos());
+        }
+        SharedStream stream = createStream(call);
+        streams.add(stream);
+        return stream;
+    }
+
+    /** Called when bytes have arrived, before they are decoded. */
+    void received() {
+        silentPeriods = 0;
+        silence.progressed();
+    }
+
+    /** Called when a stream was reset, before {@link #ended}. */
+    void wasReset() {
+        isDraining |= --resetsLeft <= 0;
+    }
+
+    /**
+     * Called when a request has ended.
+     *
+     * @param wasLong whether {@link ConnectionPool#startStream} was called for it
+     */
+    void ended(SharedStream stream, boolean wasLong) {
+        streams.remove(stream);
+        isReused = true;
+        checkIdle();
+        owner.requestEnded(wasLong);
+    }
+
+    /** Without requests, closes the connection or starts its idle time. */
+    void checkIdle() {
+        if (streams.isEmpty() && isDraining) {
+            close("it accepts no more requests");
+        } else if (streams.isEmpty()) {
+            silence.start(owner.keepsConnections() ? owner.usualIdleNanos() : 0);
+        }
+    }
+
+    /** Accepts no more requests, and closes when the current ones have ended. */
+    void retire() {
+        isDraining = true;
+        checkIdle();
+        owner.serveWaiting();
+    }
+
+    /** Closes the connection, whose requests fail with this reason. */
+    void close(String reason) {
+        if (closeReason == null) {
+            LOG.debug("closing the connection to {}: {}", owner.connector().address(), reason);
+            closeReason = reason;
+            isDraining = true;
+            silence.stop();
+            owner.closed(this);
+            shutDown(reason);
+        }
+    }
+
+    private void silent(long silentNanos) {
+        if (streams.isEmpty()) {
+            close("there was no request for " + TimeUnit.NANOSECONDS.toMillis(silentNanos) + " ms");
+        } else {
+            silentPeriods++;
+            probe(silentNanos);
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.config.OriginAddress;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects to an origin by TCP, with or without TLS. Each IP address gets its share of the time, so
+ * that a broken IPv6 route does not use up all of it.
+ *
+ * @param http2 whether to offer HTTP/2 in TLS, or to use it without TLS
+ */
+record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implements Connector {
+
+    @Override
+    public HostPort address() {
+        return new HostPort(origin.host(), origin.port());
+    }
+
+    @Override
+    public boolean isMultiplexed() {
+        return http2 && pool.load(origin).speaksHttp2();
+    }
+
+    @Override
+    public boolean hasOneConnection() {
+        return false;
+    }
+
+    @Override
+    public ConnectAttempt attempt(
+            ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
+        return new Attempt(owner, call, timeoutNanos);
+    }
+
+    private final class Attempt extends ConnectAttempt {
+        private Pipeline current = new Pipeline();
+
+        Attempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
+            super(owner, call, timeoutNanos);
+        }
+
+        @Override
+        ChannelFuture open(InetSocketAddress target, long shareNanos) {
+            current = new Pipeline();
+            return new Bootstrap()
+                    .group(owner.loop())
+                    .channelFactory(pool.sockets())
+                    .disableResolver()
+                    .option(ChannelOption.TCP_NODELAY, true)
+                    // The response may have arrived although a write failed.
+                    .option(ChannelOption.AUTO_CLOSE, false)
+                    .option(
+                            ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                            (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
+                    .handler(current)
+                    .connect(target);
+        }
+
+        @Override
+        void handshake(Channel opened) {
+            if (current.tls == null) {
+                succeed(current);
+                return;
+            }
+            current.tls
+                    .handshakeFuture()
+                    .addListener(shaken -> {
+                        if (!shaken.isSuccess()) {
+                            // Final: the other IP addresses of the host have the same certificate.
+                            fail(Kind.UNREACHABLE, "TLS: " + reason(shaken.cause()));
+                        }
+                    });
+        }
+
+        private void succeed(Pipeline pipeline) {
+            succeeded();
+            if (http2) {
+                pool.load(origin).setSpeaksHttp2(pipeline.http2Connection != null);
+            }
+            if (pipeline.http2Connection != null) {
+                owner.opened(call, pipeline.http2Connection);
+            } else if (pipeline.originConnection != null) {
+                owner.opened(Objects.requireNonNull(call), pipeline.originConnection);
+            }
+        }
+
+        /** Sets up the pipeline of a channel, as its first handler. */
+        private final class Pipeline extends ChannelInitializer<Channel> {
+            private @Nullable OriginConnection originConnection;
+            private @Nullable Http2OriginConnection http2Connection;
+            private @Nullable SslHandler tls;
+
+            @Override
+            protected void initChannel(Channel made) {
+                if (origin.tls()) {
+                    tls = pool.tls().handler(made.alloc(), origin, http2);
+                    tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
+                    made.pipeline().addLast(tls, new Negotiation(this));
+                } else {
+                    addTo(made, http2);
+                }
+            }
+
+            void addTo(Channel connected, boolean isHttp2) {
+                if (isHttp2) {
+                    http2Connection =
+                            Http2OriginConnection.addTo(
+                                    connected, owner, origin.tls(), pool.readAhead());
+                } else {
+                    originConnection = new OriginConnection(owner, connected, origin.tls());
+                    connected.pipeline().addLast(originConnection.decoder(), originConnection);
+                }
+            }
+        }
+
+        /** Continues with the protocol that the origin has selected, by default HTTP/1.1. */
+        private final class Negotiation extends ApplicationProtocolNegotiationHandler {
+            private final Pipeline pipeline;
+
+            Negotiation(Pipeline pipeline) {
+                super(ApplicationProtocolNames.HTTP_1_1);
+                this.pipeline = pipeline;
+            }
+
+            @Override
+            protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
+                if (isCurrent(ctx.channel())) {
+                    pipeline.addTo(ctx.channel(), protocol.equals(ApplicationProtocolNames.HTTP_2));
+                    succeed(pipeline);
+                }
+            }
+
+            /** Does nothing: the future of the handshake fails, too. */
+            @Override
+            protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {}
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                var _ = ctx.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.neurocache.edge.client.transport;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.quic.QuicSslContext;
+import io.netty.handler.codec.quic.QuicSslContextBuilder;
+import io.netty.handler.codec.quic.QuicSslEngine;
+import io.neurocache.edge.tls.KeyFingerprint;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.Date;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS to peers. Accepts a peer that proves one of the keys listed for its address and whose
+ * certificate is currently valid. Authorities and names are not checked, because the cluster
+ * distributes the keys. Safe from any thread.
+ *
+ * <p>Engines are created without host and port, so that they send no SNI and cache no session: a
+ * resumed session would skip the check of a key that has since been revoked.
+ */
+public final class PeerTls {
+    /** The accepted keys of one handshake, and why it was rejected. Safe from any thread. */
+    public static final class Handshake {
+        private final Set<KeyFingerprint> accepted;
+        private volatile @Nullable String refusal;
+        private volatile @Nullable SSLEngine engine;
+
+        public Handshake(Set<KeyFingerprint> accepted) {
+            this.accepted = accepted;
+        }
+
+        /** Returns why the certificate was rejected, or null if it was not. */
+        public @Nullable String refusal() {
+            return refusal;
+        }
+    }
+
+    private final Map<SSLEngine, Handshake> handshakes = new ConcurrentHashMap<>();
+    private final InstantSource clock;
+    private final QuicSslContext context;
+
+    /** Creates the TLS context. The native QUIC library must be available. */
+    public PeerTls(InstantSource clock) {
+        this.clock = clock;
+        this.context =
+                QuicSslContextBuilder.forClient()
+                        .trustManager(new Keys())
+                        .applicationProtocols(Http3.supportedApplicationProtocols())
+                        .build();
+    }
+
+    /** Starts a handshake; {@link #over} must follow. */
+    public QuicSslEngine begin(ByteBufAllocator allocator, Handshake handshake) {
+        QuicSslEngine engine = context.newEngine(allocator);
+        handshake.engine = engine;
+        handshakes.put(engine, handshake);
+        return engine;
+    }
+
+    /** Removes a handshake that has ended, successfully or not. */
+    public void over(Handshake handshake) {
+        SSLEngine engine = handshake.engine;
+        if (engine != null) {
+            handshakes.remove(engine);
+        }
+    }
+
+    private void check(X509Certificate[] chain, @Nullable Handshake handshake)
+            throws CertificateException {
+        if (handshake == null) {
+            throw new CertificateException("the handshake has already ended");
+        }
+        try {
+            if (chain.length == 0) {
+                throw new CertificateException("it presented no certificate");
+            }
+            check(chain[0], handshake.accepted);
+        } catch (CertificateException e) {
+            handshake.refusal = e.getMessage();
+            throw e;
+        }
+    }
+
+    private void check(X509Certificate leaf, Set<KeyFingerprint> accepted)
+            throws CertificateException {
+        KeyFingerprint shown = KeyFingerprint.of(leaf);
+        if (!accepted.contains(shown)) {
+            throw new CertificateException(
+                    "its key "
+                            + shown
+                            + " is not in the Raft log; expected while a node is replaced");
+        }
+        try {
+            leaf.checkValidity(Date.from(clock.instant()));
+        } catch (CertificateExpiredException e) {
+            throw sameKind(
+                    new CertificateExpiredException(
+                            "its certificate expired at " + leaf.getNotAfter().toInstant()),
+                    e);
+        } catch (CertificateNotYetValidException e) {
+            throw sameKind(
+                    new CertificateNotYetValidException(
+                            "its certificate is not valid before "
+                                    + leaf.getNotBefore().toInstant()),
+                    e);
+        }
+    }
+
+    /** Keeps the type of the exception, from which the library derives the TLS alert. */
+    private static CertificateException sameKind(
+            CertificateException worded, CertificateException cause) {
+        worded.initCause(cause);
+        return worded;
+    }
+
+    /** Checks the key of the leaf certificate, without certificate authorities. */
+    private final class Keys extends X509ExtendedTrustManager {
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            check(chain, handshakes.get(engine));
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            throw unknown();
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type)
+                throws CertificateException {
+            throw unknown();
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            throw unknown();
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            throw unknown();
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type)
+                throws CertificateException {
+            throw unknown();
+        }
+
+        private static CertificateException unknown() {
+            return new CertificateException("unknown handshake");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

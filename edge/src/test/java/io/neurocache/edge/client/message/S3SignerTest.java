@@ -1,0 +1,118 @@
+package io.neurocache.edge.client.message;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class S3SignerTest {
+    /** The credentials of the examples in Amazon's documentation. */
+    private static final S3Access ACCESS =
+            new S3Access(
+                    "us-east-1",
+                    "AKIAIOSFODNN7EXAMPLE",
+                    "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
+                    "");
+
+    private static final Instant TIME = Instant.parse("2013-05-24T00:00:00Z");
+
+    private static RequestHead signed(String method, String target, String... fields) {
+        RequestHead head =
+                new RequestHead(method, "https", "s3.example", target, Fields.of(fields));
+        return S3Signer.sign(ACCESS, head, "/bucket", TIME);
+    }
+
+    /** The example "GET Object" of the Amazon S3 API reference. */
+    @Test
+    void signsAsDocumented() {
+        Map<String, String> fields =
+                Map.of(
+                        "host",
+                        "examplebucket.s3.amazonaws.com",
+                        "range",
+                        "bytes=0-9",
+                        "x-amz-content-sha256",
+                        "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
+                        "x-amz-date",
+                        "20130524T000000Z");
+        assertEquals(
+                "AWS4-HMAC-SHA256 Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/"
+                        + "aws4_request,SignedHeaders=host;range;x-amz-content-sha256;x-amz-date,"
+                        + "Signature="
+                        + "f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41",
+                S3Signer.authorization(ACCESS, "GET", "/test.txt", new TreeMap<>(fields)));
+    }
+
+    @Test
+    void replacesWhatTheClientSays() {
+        RequestHead head =
+                signed(
+                        "GET",
+                        "/bucket/a",
+                        "Authorization",
+                        "Basic x",
+                        "X-Amz-Acl",
+                        "y",
+                        "Range",
+                        "z");
+        assertEquals(1, head.fields().count("Authorization"));
+        String authorization = String.valueOf(head.fields().first("Authorization"));
+        assertTrue(authorization.startsWith("AWS4-HMAC-SHA256 "), authorization);
+        assertNull(head.fields().first("X-Amz-Acl"));
+        assertEquals("z", head.fields().first("Range"));
+    }
+
+    /** The server computes the signature for the path in this form. */
+    @ParameterizedTest
+    @CsvSource({
+        "/bucket/a b, /bucket/a%20b",
+        "/bucket/a%2fb%7e?v=3, /bucket/a/b~",
+        "/bucket/a+(1)%, /bucket/a%2B%281%29%25",
+        "/bucket/%c3%A9, /bucket/%C3%A9",
+        "/bucket/\u00c3\u00a9, /bucket/%C3%A9",
+    })
+    void sendsThePathAsItIsSigned(String target, String sent) {
+        assertEquals(sent, signed("GET", target).target());
+    }
+
+    /** These list the bucket, show its settings or lead out of it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/bucket",
+                "/bucket/",
+                "/bucket/?list-type=2",
+                "/bucket//",
+                "/bucket/.",
+                "/bucket/%2e%2e/other/a",
+                "/bucket/a/..",
+                "/bucket/a/../..",
+                "/other/a",
+            })
+    void doesNotSignAnythingButObjects(String target) {
+        assertFalse(signed("GET", target).fields().contains("Authorization"));
+    }
+
+    @Test
+    void doesNotSignWritesNorSubresources() {
+        assertFalse(signed("PUT", "/bucket/a").fields().contains("Authorization"));
+        assertFalse(signed("DELETE", "/bucket/a").fields().contains("Authorization"));
+        assertEquals("/bucket/a", signed("GET", "/bucket/a?acl").target());
+    }
+
+    @Test
+    void credentialsAreNotPrinted() {
+        assertEquals("S3 in us-east-1", ACCESS.toString());
+    }
+}

@@ -1,0 +1,326 @@
+package io.neurocache.edge.client.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Http2Frames;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Origins that violate HTTP/2, or use it against the edge. */
+class Http2HostileOriginIT {
+    private static final int NO_ERROR = 0;
+    private static final int REFUSED_STREAM = 7;
+    private static final int CANCEL = 8;
+    private static final String[] OK = {":status", "200"};
+
+    private OriginRig rig = pingingAfter(Duration.ofMinutes(1));
+
+    /** The origin has as long again to answer. */
+    private static OriginRig pingingAfter(Duration silence) {
+        return OriginRig.with(
+                OriginOptions.defaults()
+                        .withHealth(
+                                new OriginOptions.Health(
+                                        Duration.ofMillis(1),
+                                        Duration.ofMillis(1),
+                                        Duration.ofMinutes(1),
+                                        Duration.ofMinutes(1),
+                                        silence)));
+    }
+
+    @AfterEach
+    void releasesAllBuffers() {
+        rig.close();
+    }
+
+    /** What an origin does after the preface and the head of the first request. */
+    interface Act {
+        void to(Http2Frames client, int stream) throws IOException;
+    }
+
+    private static FakeOrigin origin(Act act) {
+        return FakeOrigin.start(with -> {
+            Http2Frames client = Http2Frames.accept(with.socket());
+            client.send(Http2Frames.SETTINGS, 0, 0, new byte[0]);
+            while (true) {
+                act.to(client, client.await(Http2Frames.HEADERS).stream());
+            }
+        });
+    }
+
+    private static OriginGroup group(FakeOrigin origin, Duration timeout) {
+        return new OriginGroup(
+                List.of(origin.address()),
+                Duration.ofSeconds(5),
+                timeout,
+                "",
+                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, Http2.ON));
+    }
+
+    private RecordedCall get(FakeOrigin origin) {
+        return rig.send(group(origin, Duration.ofSeconds(10)), OriginRig.get("/")).await();
+    }
+
+    private static byte[] number(int value) {
+        return java.nio.ByteBuffer.allocate(4).putInt(value).array();
+    }
+
+    private static byte[] goAway(int lastStream) {
+        return java.nio.ByteBuffer.allocate(8).putInt(lastStream).putInt(NO_ERROR).array();
+    }
+
+    private static void forever(Act act, Http2Frames client) throws IOException {
+        while (true) {
+            act.to(client, 0);
+        }
+    }
+
+    private static String[] fields(int count) {
+        String[] fields = new String[2 + 2 * count];
+        for (int i = 0; i <= count; i++) {
+            fields[2 * i] = i == 0 ? ":status" : "x-" + i;
+            fields[2 * i + 1] = i == 0 ? "200" : "y";
+        }
+        return fields;
+    }
+
+    static Stream<Arguments> violations() {
+        return Stream.of(
+                bad(
+                        Kind.CLOSED,
+                        "SETTINGS without end",
+                        (client, stream) ->
+                                forever(
+                                        (to, _) -> to.send(Http2Frames.SETTINGS, 0, 0, new byte[0]),
+                                        client)),
+                bad(
+                        Kind.CLOSED,
+                        "PING without end",
+                        (client, stream) ->
+                                forever(
+                                        (to, _) -> to.send(Http2Frames.PING, 0, 0, new byte[8]),
+                                        client)),
+                bad(
+                        Kind.MALFORMED,
+                        "a large head",
+                        (client, stream) -> {
+                            byte[] part = Http2Frames.block("x", "y".repeat(16_000));
+                            client.send(Http2Frames.HEADERS, 0, stream, Http2Frames.block(OK));
+                            int last = OriginOptions.defaults().limits().maxHeadBytes() / 16_000;
+                            for (int i = 0; i <= last; i++) {
+                                client.send(
+                                        Http2Frames.CONTINUATION, i == last ? 4 : 0, stream, part);
+                            }
+                        }),
+                bad(
+                        Kind.MALFORMED,
+                        "many fields",
+                        (client, stream) -> client.headers(stream, true, fields(300))),
+                bad(
+                        Kind.MALFORMED,
+                        "interim responses without end",
+                        (client, stream) ->
+                                forever(
+                                        (to, _) -> to.headers(stream, false, ":status", "103"),
+                                        client)),
+                bad(
+                        Kind.MALFORMED,
+                        "no status",
+                        (client, stream) -> client.headers(stream, true, "x", "y")),
+                bad(
+                        Kind.MALFORMED,
+                        "101",
+                        (client, stream) -> client.headers(stream, false, ":status", "101")),
+                bad(
+                        Kind.MALFORMED,
+                        "a body before the head",
+                        (client, stream) -> client.data(stream, true, "x")),
+                bad(
+                        Kind.MALFORMED,
+                        "more than its length",
+                        (client, stream) ->
+                                client.headers(
+                                                stream,
+                                                false,
+                                                ":status",
+                                                "200",
+                                                "content-length",
+                                                "1")
+                                        .data(stream, true, "xy")),
+                bad(
+                        Kind.MALFORMED,
+                        "an unknown stream",
+                        (client, stream) -> client.headers(stream + 2, true, OK)),
+                bad(
+                        Kind.CLOSED,
+                        "a reset before the head",
+                        (client, stream) ->
+                                client.send(Http2Frames.RST_STREAM, 0, stream, number(CANCEL))),
+                bad(
+                        Kind.CLOSED,
+                        "refused for ever",
+                        (client, stream) ->
+                                client.send(
+                                        Http2Frames.RST_STREAM, 0, stream, number(REFUSED_STREAM))),
+                bad(
+                        Kind.CLOSED,
+                        "shuts down for ever",
+                        (client, stream) -> client.send(Http2Frames.GOAWAY, 0, 0, goAway(0))),
+                bad(
+                        Kind.TRUNCATED,
+                        "a reset after the head",
+                        (client, stream) ->
+                                client.headers(stream, false, OK)
+                                        .send(Http2Frames.RST_STREAM, 0, stream, number(CANCEL))),
+                bad(
+                        Kind.TRUNCATED,
+                        "a reset without an error in the body",
+                        (client, stream) ->
+                                client.headers(stream, false, OK)
+                                        .data(stream, false, "x")
+                                        .send(Http2Frames.RST_STREAM, 0, stream, number(NO_ERROR))),
+                bad(
+                        Kind.TRUNCATED,
+                        "the end of the connection in the body",
+                        (client, stream) ->
+                                client.headers(stream, false, OK).data(stream, false, "x").close()),
+                bad(Kind.CLOSED, "the end of the connection", (client, stream) -> client.close()));
+    }
+
+    private static Arguments bad(Kind kind, String what, Act act) {
+        return Arguments.of(kind, what, act);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @MethodSource("violations")
+    void violationsFailTheCall(Kind expected, String what, Act act) {
+        try (FakeOrigin origin = origin(act)) {
+            RecordedCall call = get(origin);
+            assertEquals(expected, call.kind(), () -> what + ": " + call.failure());
+            assertTrue(origin.connections() <= 2, () -> origin.connections() + " connections");
+        }
+    }
+
+    /** Without TLS, the origin is told to speak HTTP/2. */
+    @Test
+    void anOriginWithoutHttp2IsReported() {
+        try (FakeOrigin origin =
+                FakeOrigin.start(with -> {
+                    with.send("HTTP/1.1 400 Bad Request\r\n\r\n");
+                    with.awaitEnd();
+                })) {
+            RecordedCall call = get(origin);
+            assertEquals(Kind.MALFORMED, call.kind());
+            assertTrue(call.failure().detail().contains("HTTP/2"), call.failure()::detail);
+        }
+    }
+
+    @Test
+    void anOriginThatAcceptsNoBodyTimesOut() {
+        rig.close();
+        rig = pingingAfter(Duration.ofSeconds(1));
+        try (FakeOrigin origin =
+                FakeOrigin.start(with -> {
+                    Http2Frames client = Http2Frames.accept(with.socket());
+                    client.send(Http2Frames.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+                    while (true) {
+                        client.await(Http2Frames.PING);
+                        client.send(Http2Frames.PING, 1, 0, new byte[8]);
+                    }
+                })) {
+            OriginGroup group = group(origin, Duration.ofMillis(2500));
+            RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), 5);
+            assertEquals(Kind.TIMEOUT, call.sendAll("12345").await().kind());
+        }
+    }
+
+    @Test
+    void aConnectionThatDoesNotAnswerPingIsClosed() {
+        rig.close();
+        rig = pingingAfter(Duration.ofMillis(200));
+        try (FakeOrigin origin =
+                FakeOrigin.start(with -> {
+                    Http2Frames.accept(with.socket());
+                    with.awaitEnd();
+                })) {
+            RecordedCall call = get(origin);
+            assertEquals(Kind.CLOSED, call.kind());
+            assertTrue(call.failure().detail().contains("PING"), call.failure()::detail);
+        }
+    }
+
+    /** The origin names the last request that it processes, so others can be sent again. */
+    @Test
+    void requestsAreRepeatedIfTheOriginDidNotProcessThem() {
+        int[] count = {0};
+        try (FakeOrigin origin =
+                origin((client, stream) -> {
+                    count[0]++;
+                    if (count[0] == 1) {
+                        client.send(Http2Frames.GOAWAY, 0, 0, goAway(0));
+                    } else if (count[0] == 2) {
+                        client.send(Http2Frames.GOAWAY, 0, 0, goAway(stream))
+                                .headers(stream, true, OK);
+                    } else {
+                        client.headers(stream, true, OK);
+                    }
+                })) {
+            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            RecordedCall post = rig.send(group, OriginRig.request("POST", "/"), 0).await();
+            assertEquals(200, post.status(), post::toString);
+            assertEquals(2, origin.connections());
+            assertEquals(200, get(origin).status());
+            assertEquals(200, get(origin).status());
+            assertEquals(3, origin.connections());
+        }
+    }
+
+    @Test
+    void aSmallBodyIsSentAgain() {
+        boolean[] refused = {false};
+        try (FakeOrigin origin =
+                origin((client, stream) -> {
+                    String body = client.await(Http2Frames.DATA).text();
+                    if (refused[0]) {
+                        client.headers(stream, false, OK).data(stream, true, body);
+                    } else {
+                        refused[0] = true;
+                        client.send(Http2Frames.RST_STREAM, 0, stream, number(REFUSED_STREAM));
+                    }
+                })) {
+            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), 5);
+            assertEquals("12345", call.sendAll("12345").await().text());
+        }
+    }
+
+    /** An origin may respond without the whole request, and then does not want the rest. */
+    @Test
+    void anEarlyResponseIsComplete() {
+        try (FakeOrigin origin =
+                origin((client, stream) ->
+                        client.headers(stream, false, ":status", "103", "link", "</a>")
+                                .headers(stream, false, OK)
+                                .data(stream, true, "no")
+                                .send(Http2Frames.RST_STREAM, 0, stream, number(NO_ERROR)))) {
+            OriginGroup group = group(origin, Duration.ofSeconds(10));
+            RecordedCall call = rig.send(group, OriginRig.request("POST", "/"), -1).await();
+            assertEquals("no", call.text());
+            assertEquals("</a>", call.interims().getFirst().fields().first("link"));
+        }
+    }
+}

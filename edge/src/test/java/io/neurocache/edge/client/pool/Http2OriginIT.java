@@ -1,0 +1,296 @@
+package io.neurocache.edge.client.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.OriginOptions.Pooling;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.server.TestServer;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Http2Frames;
+import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.tls.ServerCertificate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** HTTP/2 to an origin that is a real server with its production limits. */
+class Http2OriginIT {
+    private static final int MANY = 20 << 20;
+
+    @TempDir static Path directory;
+
+    private TestServer origin;
+    private OriginRig rig;
+
+    @BeforeEach
+    void start() throws IOException {
+        ServerCertificate certificate =
+                DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
+        origin =
+                new TestServer(
+                        options -> options.withIdentity(certificate).at(TestServer.tcpOnly()));
+        rig =
+                OriginRig.with(
+                        OriginOptions.defaults()
+                                .withAuthorities(List.of(directory.resolve("ca.pem"))));
+    }
+
+    @AfterEach
+    void releasesAllBuffers() {
+        rig.close();
+        origin.close();
+    }
+
+    private OriginGroup group(boolean tls, Http2 http2) {
+        return new OriginGroup(
+                List.of(new OriginAddress(tls, "localhost", origin.server.address().getPort(), "")),
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(5),
+                "",
+                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, http2));
+    }
+
+    private String protocol(boolean tls, Http2 http2) {
+        RecordedCall call = rig.send(group(tls, http2), OriginRig.get("/x")).await();
+        assertEquals(200, call.status(), call::toString);
+        return call.text().split(" ", 0)[1];
+    }
+
+    @ParameterizedTest
+    @EnumSource(Http2.class)
+    void theProtocolIsNegotiatedWithTlsAndStatedWithoutIt(Http2 http2) {
+        assertEquals(http2 == Http2.OFF ? "HTTP_1_1" : "HTTP_2", protocol(true, http2));
+        assertEquals(http2 == Http2.ON ? "HTTP_2" : "HTTP_1_1", protocol(false, http2));
+    }
+
+    @Test
+    void webSocketsUseHttp1() {
+        var head = OriginRig.request("GET", "/x", "Upgrade", "websocket");
+        RecordedCall call = rig.send(group(true, Http2.ON), head).await();
+        assertEquals("GET HTTP_1_1 https site.example /x", call.text());
+    }
+
+    /** The idle time and the age are limited, so that changes of DNS are followed. */
+    @Test
+    void connectionsAreReplaced() {
+        Duration brief = Duration.ofMillis(100);
+        Duration minute = Duration.ofMinutes(1);
+        OriginGroup group = group(false, Http2.ON);
+        Pooling idle = new Pooling(8, 8, 8, minute, brief, minute);
+        try (OriginRig own = OriginRig.with(OriginOptions.defaults().withPooling(idle))) {
+            assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
+            OriginRig.await("its end", () -> origin.server.counters().connectionsOpen() == 0);
+        }
+        Pooling old = new Pooling(8, 8, 8, minute, minute, Duration.ofNanos(1));
+        try (OriginRig own = OriginRig.with(OriginOptions.defaults().withPooling(old))) {
+            assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
+            assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
+            assertEquals(2, own.counters().connects.sum());
+        }
+    }
+
+    @Test
+    void grpcNeedsNoConfiguration() {
+        var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc+proto");
+        RecordedCall call = rig.send(group(false, Http2.AUTO), head, -1).sendAll("x").await();
+        assertEquals("POST HTTP_2 http site.example /x", call.text());
+    }
+
+    @Test
+    void anOriginThatDoesNotUnderstandGrpcIsNotFailing() {
+        try (FakeOrigin closing = FakeOrigin.start(with -> with.read(new byte[4096]))) {
+            OriginGroup group = OriginRig.group(closing.address());
+            var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
+            assertEquals(502, rig.send(group, head, 0).await().kind().status());
+            assertFalse(rig.pool().isFailing(group));
+        }
+    }
+
+    /** All calls start before it is known that the origin speaks HTTP/2. */
+    @Test
+    void manyCallsShareAFewConnections() {
+        List<RecordedCall> calls = new ArrayList<>();
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i < 150; i++) {
+                calls.add(rig.send(group(true, Http2.AUTO), OriginRig.get("/held")));
+            }
+            OriginRig.await("all requests", () -> origin.handler.heldCount() == 150);
+            origin.handler.release();
+            calls.forEach(call -> assertEquals("released", call.await().text()));
+            calls.clear();
+        }
+        assertEquals(2, rig.counters().connects.sum());
+    }
+
+    @Test
+    void bodiesAndTrailersGoBothWays() {
+        OriginGroup group = group(false, Http2.ON);
+        RecordedCall open = rig.send(group, OriginRig.get("/open/100000")).await();
+        assertEquals(100_000, open.text().length());
+        assertEquals(-1, open.bodyLength());
+        assertEquals("end", open.trailers().first("x-trailer"));
+
+        RecordedCall sized = rig.send(group, OriginRig.request("POST", "/sum"), 5);
+        assertTrue(sized.sendAll("12345").await().text().endsWith(" 5"), sized::text);
+
+        RecordedCall chunked = rig.send(group, OriginRig.request("POST", "/sum"), -1);
+        chunked.with(to -> {
+            to.sendBody(RecordedCall.buffer("123"));
+            to.endBody(io.neurocache.edge.http.Fields.of("X-Trailer", "t"));
+        });
+        assertTrue(chunked.await().text().endsWith(" 3 t"), chunked::text);
+    }
+
+    @Test
+    void aHeadHasNoBody() {
+        RecordedCall call =
+                rig.send(group(true, Http2.AUTO), OriginRig.request("HEAD", "/bytes/9")).await();
+        assertEquals("9", call.fields().first("content-length"));
+        assertEquals(0, call.bodyLength());
+        assertEquals("", call.text());
+    }
+
+    @Test
+    void aBrokenBodyIsTruncated() {
+        assertEquals(
+                Kind.TRUNCATED,
+                rig.send(group(true, Http2.AUTO), OriginRig.get("/under")).await().kind());
+    }
+
+    /** A client that reads slowly holds back its own response, and no other. */
+    @Test
+    void aPausedResponseDoesNotHoldUpOthers() {
+        OriginGroup group = group(true, Http2.AUTO);
+        List<RecordedCall> paused = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            RecordedCall call = rig.call(group).onData(io.netty.buffer.ByteBuf::release);
+            call.onHead(() -> call.call().pause());
+            paused.add(call.send(OriginRig.get("/bytes/" + MANY), 0));
+        }
+        OriginRig.await("the responses", () -> paused.stream().allMatch(c -> c.status() == 200));
+        assertEquals(
+                MANY, rig.send(group, OriginRig.get("/bytes/" + MANY)).await().text().length());
+        long passed = origin.handler.bytesPassed.get() - MANY;
+        assertTrue(passed < 5L * MANY / 2, () -> passed + " bytes were sent to paused calls");
+        paused.forEach(call -> call.with(OriginCall::resume).await());
+        assertEquals(6L * MANY, origin.handler.bytesPassed.get());
+        assertEquals(1, rig.counters().connects.sum());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 256})
+    void aVisitorIsServedBesideUnreadResponsesOnAllStreams(int clients) {
+        OriginGroup group = group(false, Http2.ON);
+        List<RecordedCall> paused = new ArrayList<>();
+        for (int i = 0; i < 256; i++) {
+            RecordedCall call = rig.call(group).from(i % clients);
+            paused.add(call.onHead(() -> call.call().pause()).send(OriginRig.get("/begun"), 0));
+        }
+        OriginRig.await("the responses", () -> paused.stream().allMatch(c -> c.status() == 200));
+
+        assertEquals(200, rig.send(group, OriginRig.get("/x")).await().status());
+        paused.forEach(call -> call.with(OriginCall::cancel));
+    }
+
+    /** An upload that the origin does not read is held back, too. */
+    @Test
+    void smallPartsThatWaitForAWindowHaveBackPressureToo() throws Exception {
+        CountDownLatch closed = new CountDownLatch(1);
+        CountDownLatch open = new CountDownLatch(1);
+        FakeOrigin.Script script =
+                with -> {
+                    Http2Frames edge = Http2Frames.accept(with.socket());
+                    int stream = edge.await(Http2Frames.HEADERS).stream();
+                    byte[] noWindow = {0, 4, 0, 0, 0, 0};
+                    edge.send(Http2Frames.SETTINGS, 0, 0, noWindow).await(Http2Frames.SETTINGS);
+                    closed.countDown();
+                    open.await();
+                    edge.send(Http2Frames.WINDOW_UPDATE, 0, stream, new byte[] {0, 1, 0, 0});
+                    with.awaitEnd();
+                };
+        try (FakeOrigin deaf = FakeOrigin.start(script)) {
+            var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
+            RecordedCall call = rig.call(OriginRig.group(deaf.address()));
+            Semaphore writable = new Semaphore(0);
+            call.onWritable(writable::release).send(head, -1);
+            assertTrue(closed.await(20, TimeUnit.SECONDS));
+            int[] parts = {0};
+            call.with(to -> {
+                for (; to.isWritable(); parts[0]++) {
+                    to.sendBody(RecordedCall.buffer("x"));
+                }
+                writable.drainPermits();
+            });
+            open.countDown();
+            assertEquals(64, parts[0]);
+            assertTrue(writable.tryAcquire(20, TimeUnit.SECONDS));
+            call.with(OriginCall::cancel);
+        }
+    }
+
+    @Test
+    void anUploadHasBackPressure() {
+        RecordedCall call =
+                rig.send(group(true, Http2.AUTO), OriginRig.request("POST", "/paused"), -1);
+        OriginRig.await("the request", () -> origin.handler.heldCount() == 1);
+        int[] sent = {0};
+        call.with(to -> {
+            while (to.isWritable() && sent[0] < MANY) {
+                to.sendBody(io.netty.buffer.Unpooled.wrappedBuffer(new byte[16_384]));
+                sent[0] += 16_384;
+            }
+        });
+        assertTrue(sent[0] > 0 && sent[0] < 2 << 20, () -> sent[0] + " bytes");
+        origin.handler.release();
+        boolean[] isWritable = {false};
+        OriginRig.await(
+                "more demand",
+                () -> {
+                    call.with(to -> isWritable[0] = to.isWritable());
+                    return isWritable[0];
+                });
+        assertTrue(call.sendAll("x").await().text().endsWith(" " + (sent[0] + 1)), call::text);
+    }
+
+    /** The origin closes connections on which more than 200 requests are cancelled. */
+    @Test
+    void cancelledCallsDoNotEndOthers() {
+        OriginGroup group = group(true, Http2.AUTO);
+        RecordedCall held = rig.send(group, OriginRig.get("/held"));
+        for (int round = 1; round <= 10; round++) {
+            int cancelled = 40 * round;
+            List<RecordedCall> calls =
+                    Stream.generate(() -> rig.send(group, OriginRig.get("/begun")))
+                            .limit(40)
+                            .toList();
+            OriginRig.await("responses", () -> calls.stream().allMatch(c -> c.status() == 200));
+            calls.forEach(call -> call.with(OriginCall::cancel));
+            OriginRig.await("the resets", () -> origin.handler.broken.get() == cancelled);
+        }
+        origin.handler.release();
+        assertEquals("released", held.await().text());
+    }
+}

@@ -1,0 +1,113 @@
+package io.neurocache.edge.client.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginRules.Balance;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class LoadBalancerTest {
+    private static final OriginAddress A = new OriginAddress(false, "a.example", 80, "");
+    private static final OriginAddress B = new OriginAddress(false, "b.example", 80, "");
+    private static final OriginAddress C = new OriginAddress(false, "c.example", 80, "");
+    private static final int REQUESTS = 10_000;
+
+    private final LoadBalancer balancer = new LoadBalancer();
+
+    private static OriginGroup group(
+            Balance balance, List<Integer> weights, OriginAddress... addresses) {
+        Duration second = Duration.ofSeconds(1);
+        OriginRules rules =
+                new OriginRules(
+                        balance, weights, 0, second, null, OriginRules.Http2.AUTO, OriginCost.NONE);
+        return new OriginGroup(List.of(addresses), second, second, "", rules);
+    }
+
+    private OriginAddress first(OriginGroup group, String target, String client) {
+        RequestHead head = new RequestHead("GET", "http", "", target, Fields.EMPTY);
+        return balancer.order(group, head, new Caller(client, null)).getFirst();
+    }
+
+    private Map<OriginAddress, Integer> share(OriginGroup group) {
+        Map<OriginAddress, Integer> counts = new HashMap<>();
+        for (int i = 0; i < REQUESTS; i++) {
+            counts.merge(first(group, "/" + i, "10.1.0." + i), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    @Test
+    void theAddressWithTheFewestRequestsComesFirst() {
+        OriginGroup group = group(Balance.LEAST_REQUESTS, List.of(), A, B, C);
+        balancer.load(A).start(0);
+        balancer.load(A).start(0);
+        balancer.load(B).start(0);
+        RequestHead get = OriginRig.get("/");
+        assertEquals(List.of(C, B, A), balancer.order(group, get, Caller.EDGE));
+        balancer.load(A).end();
+        balancer.load(A).end();
+        assertEquals(B, balancer.order(group, get, Caller.EDGE).getLast());
+    }
+
+    @Test
+    void requestsAreSharedByWeight() {
+        for (Balance balance : List.of(Balance.LEAST_REQUESTS, Balance.URL, Balance.CLIENT)) {
+            Map<OriginAddress, Integer> counts = share(group(balance, List.of(3, 1), A, B));
+            assertEquals(
+                    0.75 * REQUESTS,
+                    counts.getOrDefault(A, 0),
+                    0.05 * REQUESTS,
+                    balance + " " + counts);
+        }
+    }
+
+    @Test
+    void aUrlOrClientKeepsItsAddressWhenAnotherOneLeaves() {
+        OriginGroup byUrl = group(Balance.URL, List.of(), A, B, C);
+        OriginGroup byClient = group(Balance.CLIENT, List.of(), A, B, C);
+        for (int i = 0; i < 1000; i++) {
+            OriginAddress ofUrl = first(byUrl, "/" + i, "10.1.1.1");
+            assertEquals(ofUrl, first(byUrl, "/" + i, "10.2.2.2"));
+            OriginAddress ofClient = first(byClient, "/a", "10.0.0." + i);
+            assertEquals(ofClient, first(byClient, "/b", "10.0.0." + i));
+            if (!ofUrl.equals(C)) {
+                assertEquals(
+                        ofUrl, first(group(Balance.URL, List.of(), A, B), "/" + i, "10.1.1.1"));
+            }
+        }
+    }
+
+    @Test
+    void oneInFiveRequestsMayBeRepeated() {
+        AddressLoad load = new AddressLoad();
+        int repeated = 0;
+        for (int i = 0; i < 1000; i++) {
+            assertTrue(load.start(0));
+            load.end();
+            repeated += load.takeRepetition() ? 1 : 0;
+        }
+        assertEquals(210, repeated, 2);
+    }
+
+    @Test
+    void anAddressTakesNoMoreThanItsLimit() {
+        AddressLoad load = new AddressLoad();
+        assertTrue(load.start(2));
+        assertTrue(load.start(2));
+        assertFalse(load.start(2));
+        load.end();
+        assertTrue(load.start(2));
+    }
+}

@@ -1,0 +1,314 @@
+package io.neurocache.edge.client.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which address of a group gets a request. */
+class OriginFailoverIT {
+    private static final RequestHead GET = OriginRig.get("/");
+    private static final RequestHead GET_FILE = OriginRig.get("/a%20b?v=1");
+    private static final RequestHead POST = OriginRig.request("POST", "/");
+
+    private final OriginRig rig = OriginRig.usual();
+
+    @AfterEach
+    void releasesAllBuffers() {
+        rig.close();
+    }
+
+    @Test
+    void usesTheFirstAddressWhileItResponds() {
+        try (FakeOrigin first = FakeOrigin.start(FakeOrigin.ok("first"));
+                FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginGroup group = OriginRig.group(first.address(), second.address());
+            for (int i = 0; i < 3; i++) {
+                assertEquals("first", rig.send(group, GET).await().text());
+            }
+            assertEquals(0, second.connections());
+        }
+    }
+
+    @Test
+    void triesTheNextAddressIfOneRefusesTheConnection() {
+        try (FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginGroup group = OriginRig.group(refusing(), second.address());
+            RecordedCall post = rig.send(group, POST, 4).sendAll("body").await();
+            assertEquals("second", post.text());
+            assertEquals("body", second.requests().getFirst().text());
+        }
+    }
+
+    @Test
+    void triesEachAddressOnce() {
+        OriginAddress first = refusing();
+        OriginAddress last = refusing();
+        RecordedCall call = rig.send(OriginRig.group(first, last), GET).await();
+        assertEquals(Kind.UNREACHABLE, call.kind());
+        assertEquals(last.hostAndPort(), call.failure().origin());
+        assertEquals(1, rig.pool().stats(first).calls(OriginStats.Result.CONNECT));
+        assertEquals(1, rig.pool().stats(last).calls(OriginStats.Result.CONNECT));
+    }
+
+    @Test
+    void retriesAnIdempotentRequestAfterACloseOrTimeout() {
+        for (FakeOrigin.Script bad : List.<FakeOrigin.Script>of(Conversation::next, this::silent)) {
+            try (FakeOrigin first = FakeOrigin.start(bad);
+                    FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+                OriginGroup group = OriginRig.withShortTimeouts(first.address(), second.address());
+                assertEquals("second", rig.send(group, GET).await().text());
+            }
+        }
+    }
+
+    @Test
+    void doesNotRetryOtherRequests() {
+        try (FakeOrigin first = FakeOrigin.start(Conversation::next);
+                FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginGroup group = OriginRig.group(first.address(), second.address());
+            assertEquals(Kind.CLOSED, rig.send(group, POST).await().kind());
+            RequestHead put = OriginRig.request("PUT", "/");
+            OriginGroup again = OriginRig.group(first.address(), second.address());
+            rig.pool().health().succeeded(first.address());
+            RecordedCall sent = rig.send(again, put, 4).sendAll("body").await();
+            assertEquals(Kind.CLOSED, sent.kind());
+            assertEquals(0, second.connections());
+        }
+    }
+
+    @Test
+    void doesNotRetryAfterTheStartOfTheResponse() {
+        String half = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";
+        try (FakeOrigin first = FakeOrigin.start(FakeOrigin.once(half));
+                FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginGroup group = OriginRig.group(first.address(), second.address());
+            assertEquals(Kind.TRUNCATED, rig.send(group, GET).await().kind());
+            assertEquals(0, second.connections());
+        }
+    }
+
+    @Test
+    void triesAFailedAddressLastForAWhile() {
+        Duration penalty = Duration.ofMillis(300);
+        OriginOptions options =
+                OriginOptions.defaults()
+                        .withHealth(
+                                new OriginOptions.Health(
+                                        penalty,
+                                        penalty,
+                                        Duration.ofSeconds(5),
+                                        penalty,
+                                        Duration.ofSeconds(5)));
+        AtomicBoolean broken = new AtomicBoolean(true);
+        FakeOrigin.Script script =
+                with -> {
+                    if (!broken.get()) {
+                        FakeOrigin.ok("first").serve(with);
+                    }
+                };
+        try (OriginRig own = OriginRig.with(options);
+                FakeOrigin first = FakeOrigin.start(script);
+                FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginGroup group = OriginRig.withShortTimeouts(first.address(), second.address());
+            assertEquals("second", own.send(group, GET).await().text());
+            broken.set(false);
+            int asked = first.connections();
+            RecordedCall call = own.send(group, GET).await();
+            assertTrue(call.text().equals("second") || first.connections() > asked);
+            OriginRig.await(
+                    "the first address to be used again",
+                    () -> own.send(group, GET).await().text().equals("first"));
+        }
+    }
+
+    @Test
+    void triesAnAddressLastIfItsHealthCheckFails() {
+        Duration often = Duration.ofMillis(50);
+        Duration minute = Duration.ofMinutes(1);
+        OriginOptions options =
+                OriginOptions.defaults()
+                        .withHealth(new OriginOptions.Health(often, minute, often, minute, minute));
+        AtomicBoolean well = new AtomicBoolean(false);
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) ->
+                        with.send(
+                                request.target().equals("/ping") && !well.get()
+                                        ? "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"
+                                        : "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n1"));
+        try (OriginRig own = OriginRig.with(options);
+                FakeOrigin first = FakeOrigin.start(script);
+                FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("2"))) {
+            OriginGroup group =
+                    OriginRig.group(
+                            List.of(first.address(), second.address()), minute, minute, "/ping");
+            OriginRig.await(
+                    "the second address to be used",
+                    () -> own.send(group, GET).await().text().equals("2"));
+            well.set(true);
+            OriginRig.await(
+                    "the first address to be used",
+                    () -> own.send(group, GET).await().text().equals("1"));
+            assertEquals(
+                    Set.of("neurocache-health"),
+                    first.requests().stream()
+                            .filter(r -> r.target().equals("/ping"))
+                            .map(r -> r.field("User-Agent"))
+                            .collect(Collectors.toSet()));
+        }
+    }
+
+    /** Without clients, nothing else would show that the origin is back. */
+    @Test
+    void anOutageEndsWithoutClientsWhenTheOriginIsBack() {
+        Duration often = Duration.ofMillis(50);
+        Duration minute = Duration.ofMinutes(1);
+        OriginOptions options =
+                OriginOptions.defaults()
+                        .withHealth(new OriginOptions.Health(often, minute, often, often, minute));
+        AtomicBoolean isUp = new AtomicBoolean(false);
+        FakeOrigin.Script script =
+                with -> {
+                    if (isUp.get()) {
+                        FakeOrigin.always("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n")
+                                .serve(with);
+                    }
+                };
+        try (OriginRig own = OriginRig.with(options);
+                FakeOrigin origin = FakeOrigin.start(script)) {
+            OriginStats stats = own.pool().stats(origin.address());
+            assertEquals(Kind.CLOSED, own.get(origin.address(), "/a").kind());
+            assertTrue(stats.outage() != null);
+            int connections = origin.connections();
+            OriginRig.await("a few probes", () -> origin.connections() > connections + 2);
+            assertTrue(stats.outage() != null, "it still fails");
+            isUp.set(true);
+            OriginRig.await("the end of the outage", () -> stats.outage() == null);
+            assertEquals("HEAD", origin.requests().getLast().method());
+            assertEquals(1, stats.calls(), "probes do not count");
+        }
+    }
+
+    private static OriginGroup group(OriginRules rules, OriginAddress... addresses) {
+        Duration minute = Duration.ofMinutes(1);
+        return new OriginGroup(List.of(addresses), minute, minute, "", rules);
+    }
+
+    @Test
+    void aFullAddressIsSkipped() {
+        OriginRules one =
+                new OriginRules(
+                        OriginRules.Balance.FIRST,
+                        List.of(),
+                        1,
+                        Duration.ofMinutes(1),
+                        null,
+                        OriginRules.Http2.AUTO,
+                        OriginCost.NONE);
+        try (FakeOrigin first = FakeOrigin.start(this::silent);
+                FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginGroup both = group(one, first.address(), second.address());
+            RecordedCall busy = rig.send(both, GET);
+            OriginRig.await("the first request", () -> !first.requests().isEmpty());
+            assertEquals("second", rig.send(both, GET).await().text());
+            RecordedCall rejected = rig.send(group(one, first.address()), GET).await();
+            assertEquals(Kind.OVERLOADED, rejected.kind());
+            busy.with(OriginCall::cancel);
+            OriginRig.await("the slot", () -> first.openConnections() == 0);
+            RecordedCall next = rig.send(group(one, first.address()), GET);
+            OriginRig.await("another request", () -> first.requests().size() == 2);
+            next.with(OriginCall::cancel);
+        }
+    }
+
+    @Test
+    void aRequestGoesBelowThePathOfItsAddress() {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
+            OriginAddress base =
+                    new OriginAddress(false, "127.0.0.1", origin.address().port(), "/base");
+            assertEquals("x", rig.get(base, "/a?b").text());
+            assertEquals("/base/a?b", origin.requests().getFirst().target());
+        }
+    }
+
+    @Test
+    void requestsToAPrivateBucketAreSigned() {
+        S3Access access = new S3Access("eu-central-1", "id", "secret", "token");
+        OriginRules rules =
+                new OriginRules(
+                        OriginRules.Balance.FIRST,
+                        List.of(),
+                        0,
+                        Duration.ofMinutes(1),
+                        access,
+                        OriginRules.Http2.AUTO,
+                        OriginCost.NONE);
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
+            OriginAddress bucket =
+                    new OriginAddress(false, "127.0.0.1", origin.address().port(), "/bucket");
+            assertEquals("x", rig.send(group(rules, bucket), GET_FILE).await().text());
+            Conversation.Request request = origin.requests().getFirst();
+            assertEquals("/bucket/a%20b", request.target());
+            assertEquals(bucket.authority(), request.field("Host"));
+            assertEquals("token", request.field("x-amz-security-token"));
+            assertTrue(
+                    String.valueOf(request.field("Authorization"))
+                            .startsWith("AWS4-HMAC-SHA256 Credential=id/"));
+        }
+    }
+
+    @Test
+    void unresolvedNamesAreUnreachable() {
+        OriginAddress unknown = new OriginAddress(false, "nobody.invalid", 80, "");
+        rig.pool().names().store("nobody.invalid", new HostResolver.Unknown("no such name"));
+        RecordedCall call = rig.send(OriginRig.group(unknown), GET).await();
+        assertEquals(Kind.UNREACHABLE, call.kind());
+        assertEquals("no such name", call.failure().detail());
+    }
+
+    @Test
+    void triesTheAddressesOfANameUntilOneAccepts() {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
+            var refuses = InetAddress.ofLiteral("127.0.0.77");
+            var accepts = InetAddress.ofLiteral("127.0.0.1");
+            HostResolver hostResolver = rig.pool().names();
+            hostResolver.store("two.example", new HostResolver.Known(List.of(refuses, accepts)));
+            assertEquals("x", rig.get(origin.address("two.example"), "/").text());
+        }
+    }
+
+    private void silent(Conversation with) throws IOException {
+        with.next();
+        with.awaitEnd();
+    }
+
+    /** Returns an address that refuses connections. */
+    private static OriginAddress refusing() {
+        try (ServerSocket gone = new ServerSocket(0)) {
+            return new OriginAddress(false, "127.0.0.1", gone.getLocalPort(), "");
+        } catch (IOException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+}

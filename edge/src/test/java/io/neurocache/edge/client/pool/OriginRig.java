@@ -1,0 +1,178 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLException;
+
+/**
+ * An origin pool on its own event loops that counts its buffers: {@link #close} fails if one was
+ * not released. Safe from any thread.
+ */
+final class OriginRig implements AutoCloseable {
+    private static final long TIMEOUT_SECONDS = 20;
+    private static final boolean EPOLL = Epoll.isAvailable();
+
+    private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+    private final EventLoopGroup group;
+    private final OriginPool pool;
+
+    private OriginRig(OriginOptions options, boolean epoll) {
+        group =
+                new MultiThreadIoEventLoopGroup(
+                        1, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        try {
+            pool = new OriginPool(group, epoll ? this::epollSocket : this::nioSocket, options);
+            pool.prepareTls();
+        } catch (SSLException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+
+    static OriginRig usual() {
+        return new OriginRig(OriginOptions.defaults(), EPOLL);
+    }
+
+    static OriginRig with(OriginOptions options) {
+        return new OriginRig(options, EPOLL);
+    }
+
+    static OriginRig nio() {
+        return new OriginRig(OriginOptions.defaults(), false);
+    }
+
+    static RequestHead get(String target) {
+        return request("GET", target);
+    }
+
+    static RequestHead request(String method, String target, String... fields) {
+        return new RequestHead(method, "http", "site.example", target, Fields.of(fields));
+    }
+
+    /** Returns rules without limits. */
+    static OriginRules rules(OriginRules.Balance balance, OriginRules.Http2 http2) {
+        return new OriginRules(
+                balance,
+                List.of(),
+                0,
+                OriginRules.DEFAULT_HEAD_TIMEOUT,
+                null,
+                http2,
+                OriginCost.NONE);
+    }
+
+    /** Creates a group whose first healthy address gets all requests. */
+    static OriginGroup group(
+            List<OriginAddress> addresses, Duration connect, Duration response, String health) {
+        return new OriginGroup(
+                addresses,
+                connect,
+                response,
+                health,
+                rules(OriginRules.Balance.FIRST, OriginRules.Http2.AUTO));
+    }
+
+    /** Creates such a group with the default timeouts and without health checks. */
+    static OriginGroup group(OriginAddress... addresses) {
+        return group(
+                List.of(addresses),
+                RouteKey.CONNECT_TIMEOUT.defaultValue(),
+                RouteKey.RESPONSE_TIMEOUT.defaultValue(),
+                "");
+    }
+
+    /** Creates a group with short timeouts. */
+    static OriginGroup withShortTimeouts(OriginAddress... addresses) {
+        return group(List.of(addresses), Duration.ofSeconds(1), Duration.ofMillis(400), "");
+    }
+
+    OriginPool pool() {
+        return pool;
+    }
+
+    PoolCounters counters() {
+        return pool.counters();
+    }
+
+    /** Returns the number of bytes in buffers that have not been released. */
+    long usedBytes() {
+        return allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory();
+    }
+
+    EventLoop loop() {
+        return group.next();
+    }
+
+    /** Creates a call that is not started yet. */
+    RecordedCall call(OriginGroup to) {
+        return new RecordedCall(loop(), pool, to);
+    }
+
+    /** Sends a request without a body. */
+    RecordedCall send(OriginGroup to, RequestHead head) {
+        return call(to).send(head, 0);
+    }
+
+    /** Sends a request whose body the test provides. */
+    RecordedCall send(OriginGroup to, RequestHead head, long bodyLength) {
+        return call(to).send(head, bodyLength);
+    }
+
+    /** Sends a GET to an origin and waits for the end of the response. */
+    RecordedCall get(OriginAddress from, String target) {
+        return send(group(from), get(target)).await();
+    }
+
+    /** Waits for a condition; fails with this text after a timeout. */
+    static void await(String what, BooleanSupplier holds) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        while (!holds.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("not within " + TIMEOUT_SECONDS + " s: " + what);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+    }
+
+    @Override
+    public void close() {
+        pool.close();
+        group.shutdownGracefully(0, TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        if (usedBytes() != 0) {
+            throw new AssertionError("buffers not released: " + allocator.metric());
+        }
+    }
+
+    private SocketChannel epollSocket() {
+        EpollSocketChannel socket = new EpollSocketChannel();
+        socket.config().setAllocator(allocator);
+        return socket;
+    }
+
+    private SocketChannel nioSocket() {
+        NioSocketChannel socket = new NioSocketChannel();
+        socket.config().setAllocator(allocator);
+        return socket;
+    }
+}

@@ -1,0 +1,201 @@
+package io.neurocache.edge.client.pool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.config.OriginCost;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.testing.FakeOrigin;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How clients share the connections to an origin. */
+class OriginSharesIT {
+    private static final int CONNECTIONS = 16;
+    private static final int QUEUE = 32;
+
+    private final Semaphore finish = new Semaphore(0);
+    private final AtomicInteger arrived = new AtomicInteger();
+    private final List<RecordedCall> calls = new ArrayList<>();
+
+    /** Responds at once, except to /work, /download and /upload, which never end by themselves. */
+    private final FakeOrigin origin =
+            FakeOrigin.start(with -> {
+                for (var head = with.nextHead(); head != null; head = with.nextHead()) {
+                    arrived.incrementAndGet();
+                    with.readBody(head);
+                    if (head.target().equals("/download")) {
+                        with.send("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n");
+                        with.awaitEnd();
+                    } else if (head.target().equals("/work")) {
+                        finish.acquire();
+                    }
+                    with.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+                }
+            });
+
+    private final Duration minute = Duration.ofMinutes(1);
+    private final OriginRig rig =
+            OriginRig.with(
+                    OriginOptions.defaults()
+                            .withPooling(
+                                    new OriginOptions.Pooling(
+                                            CONNECTIONS,
+                                            CONNECTIONS,
+                                            QUEUE,
+                                            minute,
+                                            minute,
+                                            minute)));
+    private OriginGroup group = OriginRig.group(origin.address());
+
+    @AfterEach
+    void close() {
+        finish.release(10_000);
+        calls.forEach(call -> call.with(OriginCall::cancel));
+        OriginRig.await("nothing is held", () -> rig.counters().holding.sum() == 0);
+        rig.close();
+        origin.close();
+    }
+
+    private RecordedCall send(Object client, String target) {
+        RecordedCall call = rig.call(group).from(client);
+        calls.add(call);
+        return target.equals("/upload")
+                ? call.send(OriginRig.request("POST", target), 1000)
+                : call.send(OriginRig.get(target), 0);
+    }
+
+    private void awaitArrived(int count) {
+        OriginRig.await(count + " requests", () -> arrived.get() >= count);
+    }
+
+    private long overloaded() {
+        return rig.pool().stats(origin.address()).calls(OriginStats.Result.OVERLOADED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/upload", "/download", "/work"})
+    void aClientThatHoldsEverythingLosesOneCallToAVisitor(String target) {
+        for (int i = 0; i < CONNECTIONS; i++) {
+            send("greedy", target);
+        }
+        awaitArrived(CONNECTIONS);
+        for (int i = 0; i < QUEUE; i++) {
+            send("greedy", target);
+        }
+
+        assertEquals("ok", send("visitor", "/page").await().text());
+        // Its place in the queue, and perhaps its connection.
+        assertTrue(overloaded() >= 1 && overloaded() <= 2, "failed: " + overloaded());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/upload", "/download"})
+    void manySlowClientsDoNotHoldUpAVisitorAndNoneFails(String target) {
+        for (int i = 0; i < CONNECTIONS + QUEUE / 2; i++) {
+            send(i, target);
+        }
+        assertEquals("ok", send("visitor", "/page").await().text());
+        assertEquals(0, overloaded());
+    }
+
+    @Test
+    void manyVisitorsOfABusyOriginWait() {
+        for (int i = 0; i < CONNECTIONS + QUEUE; i++) {
+            send(i / 4, "/work");
+        }
+        awaitArrived(CONNECTIONS);
+        // Longer than a call is safe from losing its slot.
+        var _ = rig.loop().schedule(() -> finish.release(10_000), 1500, TimeUnit.MILLISECONDS);
+
+        calls.forEach(call -> assertEquals("ok", call.await().text()));
+        assertEquals(CONNECTIONS, origin.connections());
+    }
+
+    @Test
+    void aSlowRequestIsNotRepeatedWhileItsOriginRespondsToOthers() {
+        try (FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+            OriginRules rules =
+                    new OriginRules(
+                            OriginRules.Balance.FIRST,
+                            List.of(),
+                            0,
+                            minute,
+                            null,
+                            OriginRules.Http2.OFF,
+                            OriginCost.NONE);
+            Duration timeout = Duration.ofMillis(300);
+            group =
+                    new OriginGroup(
+                            List.of(origin.address(), second.address()),
+                            minute,
+                            timeout,
+                            "",
+                            rules);
+            rig.pool().load(origin.address()).responded(System.nanoTime() + minute.toNanos());
+            RecordedCall report = send("visitor", "/work").with(OriginCall::waitForClient);
+            var _ =
+                    rig.loop()
+                            .schedule(
+                                    () -> finish.release(),
+                                    4 * timeout.toMillis(),
+                                    TimeUnit.MILLISECONDS);
+
+            assertEquals("ok", report.await().text());
+            assertEquals(0, second.connections());
+        }
+    }
+
+    @Test
+    void maxRequestsIsSharedToo() {
+        OriginRules rules =
+                new OriginRules(
+                        OriginRules.Balance.FIRST,
+                        List.of(),
+                        8,
+                        minute,
+                        null,
+                        OriginRules.Http2.OFF,
+                        OriginCost.NONE);
+        group = new OriginGroup(group.addresses(), minute, minute, "", rules);
+        for (int i = 0; i < 9; i++) {
+            send("greedy", "/upload");
+        }
+        OriginRig.await("one call too many", () -> overloaded() == 1);
+
+        assertEquals("ok", send("visitor", "/page").await().text());
+        assertEquals(2, overloaded());
+    }
+
+    @Test
+    void canceledRequestsKeepTheirSlotsOnceThereWereMany() {
+        AddressLoad load = rig.pool().load(origin.address());
+        long later = System.nanoTime() + minute.toNanos();
+        int allowed = 0;
+        while (load.takeCancellation(later)) {
+            allowed++;
+        }
+        assertEquals(100, allowed);
+
+        for (int i = 1; i <= CONNECTIONS; i++) {
+            RecordedCall call = send("restless", "/work");
+            awaitArrived(i);
+            call.with(OriginCall::cancel);
+        }
+        assertEquals(CONNECTIONS, rig.counters().holding.sum());
+        finish.release(CONNECTIONS);
+        OriginRig.await("the slots are free", () -> rig.counters().holding.sum() == 0);
+    }
+}
