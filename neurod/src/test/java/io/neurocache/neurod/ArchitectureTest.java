@@ -96,14 +96,13 @@ class ArchitectureTest {
         assertEquals(Map.of(), wrong);
     }
 
+    /** Records may have Jackson's annotations and trees anywhere. */
     @Test
-    void jsonOfTheDaemonGoesThroughOnePackage() {
+    void onlyOnePackageOfTheDaemonParsesOrGeneratesJson() {
         Set<String> others = new TreeSet<>();
         imports()
                 .forEach((name, uses) -> {
-                    if (DAEMON.contains(name)
-                            && uses.stream()
-                                    .anyMatch(use -> use.startsWith("com.fasterxml.jackson"))) {
+                    if (DAEMON.contains(name) && uses.contains("com.fasterxml.jackson.core")) {
                         others.add(name);
                     }
                 });

@@ -1,6 +1,6 @@
 package io.neurocache.neurod.events;
 
-import io.neurocache.neurod.json.JsonFields;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,7 +20,8 @@ public final class Annotations {
 
     private static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
 
-    private record Annotation(long millis, int node, String text) {
+    /** A note, with its time and the node that received it. */
+    public record Annotation(@JsonProperty("t") long millis, int node, String text) {
         static final Comparator<Annotation> ORDER =
                 Comparator.comparingLong(Annotation::millis)
                         .thenComparingInt(Annotation::node)
@@ -45,14 +46,9 @@ public final class Annotations {
     }
 
     /** Returns those of a period, the oldest first. */
-    public synchronized List<JsonFields> between(long fromMillis, long toMillis) {
+    public synchronized List<Annotation> between(long fromMillis, long toMillis) {
         return all.stream()
                 .filter(each -> each.millis >= fromMillis && each.millis <= toMillis)
-                .map(each ->
-                        new JsonFields()
-                                .number("t", each.millis)
-                                .number("node", each.node)
-                                .text("text", each.text))
                 .toList();
     }
 

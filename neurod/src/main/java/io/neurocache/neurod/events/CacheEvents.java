@@ -1,21 +1,27 @@
 package io.neurocache.neurod.events;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.Latencies;
 import io.neurocache.edge.traffic.Outcome;
+import io.neurocache.neurod.events.journal.EventBody;
+import io.neurocache.neurod.events.journal.EventBody.KeyCount;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.Expert;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.slab.SlabMap;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +49,9 @@ final class CacheEvents {
      */
     private static final int MIN_CHANGE = 16;
 
+    /** The sections of the metrics that change on an idle node, too. */
+    private static final Set<String> ALWAYS_CHANGING = Set.of("node", "raft", "process");
+
     private static final int BUSY_SECONDS = 1;
     private static final int IDLE_SECONDS = 10;
     private static final double P99 = .99;
@@ -53,7 +62,7 @@ final class CacheEvents {
     private final EvictionManager eviction;
     private final TopKeys hitKeys;
     private final TopKeys missKeys;
-    private final BiConsumer<String, String> publisher;
+    private final Consumer<EventBody> publisher;
 
     private long hits;
     private long misses;
@@ -62,7 +71,7 @@ final class CacheEvents {
     private Latencies.Snapshot hitTimes;
     private Latencies.Snapshot missTimes;
     private int seconds = IDLE_SECONDS;
-    private String lastStats = "";
+    private @Nullable ObjectNode lastStats;
     private String lastModel = "";
     private String lastPolicy = "";
     private int[] occupied = {};
@@ -77,7 +86,7 @@ final class CacheEvents {
      * @param prediction the status of prediction
      * @param hitKeys counts the keys of hits
      * @param missKeys counts the keys of misses
-     * @param publisher publishes an event, given its type and fields
+     * @param publisher publishes an event
      */
     CacheEvents(
             Edge edge,
@@ -86,7 +95,7 @@ final class CacheEvents {
             EvictionManager eviction,
             TopKeys hitKeys,
             TopKeys missKeys,
-            BiConsumer<String, String> publisher) {
+            Consumer<EventBody> publisher) {
         this.edge = edge;
         this.metrics = metrics;
         this.prediction = prediction;
@@ -118,8 +127,8 @@ final class CacheEvents {
     /** Publishes a summary of recent hits and misses; called four times a second. */
     void publishRequests() {
         EdgeCounters counters = edge.counters();
-        List<TopKeys.KeyCount> topHits = hitKeys.drain(MAX_TOP, edge::addHits);
-        List<TopKeys.KeyCount> topMisses = missKeys.drain(MAX_TOP, (_, _) -> {});
+        List<KeyCount> topHits = hitKeys.drain(MAX_TOP, edge::addHits);
+        List<KeyCount> topMisses = missKeys.drain(MAX_TOP, (_, _) -> {});
         long nowHits = counters.hits.sum();
         if (nowHits > hits) {
             long nowBytes = counters.bytesFromCache.sum();
@@ -143,20 +152,15 @@ final class CacheEvents {
     }
 
     private void publishSummary(
-            String type, long count, long bytes, List<TopKeys.KeyCount> top, double p99) {
-        List<String> counted = new ArrayList<>();
-        for (TopKeys.KeyCount each : top) {
-            counted.add(
-                    new JsonFields().key("key", each.key()).number("count", each.count()).object());
-        }
+            String type, long count, long bytes, List<KeyCount> top, double p99) {
+        List<KeyCount> keys =
+                top.stream()
+                        .map(each -> new KeyCount(ObjectEvents.shown(each.key()), each.count()))
+                        .toList();
         publisher.accept(
-                type,
-                new JsonFields()
-                        .number("count", count)
-                        .number("bytes", Math.max(0, bytes))
-                        .json("top", "[" + String.join(",", counted) + "]")
-                        .rounded("p99_ms", p99)
-                        .toString());
+                type.equals("hit")
+                        ? new EventBody.Hits(count, Math.max(0, bytes), keys, p99)
+                        : new EventBody.Misses(count, Math.max(0, bytes), keys, p99));
     }
 
     /** Publishes the parts of the state that have changed; called once a second. */
@@ -172,15 +176,18 @@ final class CacheEvents {
      * #IDLE_SECONDS}.
      */
     private void stats() {
-        String text = new String(metrics.get(), StandardCharsets.UTF_8);
-        int from = Math.max(0, text.indexOf("\"kv\":"));
-        int to = Math.max(from, text.indexOf("\"process\":"));
-        String relevant = text.substring(from, to);
+        ObjectNode all;
+        try {
+            all = JsonRecords.read(ByteString.wrap(metrics.get()), ObjectNode.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the metrics are not JSON", e);
+        }
+        ObjectNode relevant = all.objectNode().<ObjectNode>setAll(all).without(ALWAYS_CHANGING);
         seconds++;
         if (seconds >= (relevant.equals(lastStats) ? IDLE_SECONDS : BUSY_SECONDS)) {
             seconds = 0;
             lastStats = relevant;
-            publisher.accept("stats", new JsonFields().json("stats", text).toString());
+            publisher.accept(new EventBody.Stats(all));
         }
     }
 
@@ -228,14 +235,9 @@ final class CacheEvents {
     }
 
     private void publishCells(int from, int to) {
-        publisher.accept(
-                "slab",
-                new JsonFields()
-                        .number("cells", occupied.length)
-                        .number("base", from)
-                        .numbers("occ", occupied, from, to)
-                        .numbers("cls", classes, from, to)
-                        .toString());
+        int[] occ = Arrays.copyOfRange(occupied, from, to);
+        int[] cls = Arrays.copyOfRange(classes, from, to);
+        publisher.accept(new EventBody.SlabRange(occupied.length, from, occ, cls));
     }
 
     private void model() {
@@ -245,13 +247,8 @@ final class CacheEvents {
             lastModel = id;
             var prefetches = status.stats().prefetches();
             boolean isKnown = prefetches.used() + prefetches.late() + prefetches.unused() > 0;
-            publisher.accept(
-                    "model",
-                    new JsonFields()
-                            .text("id", id)
-                            .rounded("precision", isKnown ? prefetches.precision() : Double.NaN)
-                            .rounded("latency_us", status.steps().micros(.5))
-                            .toString());
+            double precision = isKnown ? prefetches.precision() : Double.NaN;
+            publisher.accept(new EventBody.Model(id, precision, status.steps().micros(.5)));
         }
     }
 
@@ -264,18 +261,9 @@ final class CacheEvents {
             return;
         }
         lastPolicy = action;
-        publisher.accept(
-                "policy",
-                new JsonFields()
-                        .text("name", eviction.label())
-                        .text("action", action)
-                        .rounded("reward", guard.map(CacheEvents::reward).orElse(Double.NaN))
-                        .truth("fallback", isFallback(guard.orElse(null)))
-                        .toString());
-    }
-
-    private static boolean isFallback(@Nullable GuardStats guard) {
-        return guard != null && guard.live() != Expert.LEARNED;
+        double reward = guard.map(CacheEvents::reward).orElse(Double.NaN);
+        boolean isFallback = guard.filter(stats -> stats.live() != Expert.LEARNED).isPresent();
+        publisher.accept(new EventBody.Policy(eviction.label(), action, reward, isFallback));
     }
 
     /** Returns the hit ratio of the active policy minus that of the better fixed policy. */

@@ -1,22 +1,18 @@
 package io.neurocache.neurod.events;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.neurod.events.journal.Event;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.StateProjection;
-import io.neurocache.neurod.json.JsonFields;
-import io.neurocache.neurod.json.JsonReader;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state of the cluster, built from events, as this node sees it.
@@ -25,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * be set from any thread.
  */
 final class ClusterProjection implements StateProjection {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterProjection.class);
 
     private final int self;
     private final String version;
@@ -72,11 +67,11 @@ final class ClusterProjection implements StateProjection {
                 .toList();
     }
 
-    /** Returns the last metrics of the other members, as JSON. */
-    Map<Integer, String> statsOfOthers() {
-        Map<Integer, String> stats = new TreeMap<>();
+    /** Returns the last metrics of the other members. */
+    Map<Integer, ObjectNode> statsOfOthers() {
+        Map<Integer, ObjectNode> stats = new TreeMap<>();
         for (Reply.Member member : members) {
-            String last = view(member.id()).stats();
+            ObjectNode last = view(member.id()).stats();
             if (member.id() != self && last != null) {
                 stats.put(member.id(), last);
             }
@@ -86,113 +81,64 @@ final class ClusterProjection implements StateProjection {
 
     @Override
     public void apply(Event event) {
+        update(event);
+        if (event.node() == self && event.body() instanceof EventBody.NodeUp up) {
+            view(up.id()).setUp(true, up.version());
+        } else if (event.node() == self && event.body() instanceof EventBody.NodeDown down) {
+            view(down.id()).setUp(false, "");
+        }
+    }
+
+    @Override
+    public void restore(Event event) {
+        update(event);
+        if (event.body() instanceof EventBody.Snapshot snapshot) {
+            snapshot.nodes().forEach(node -> view(node.id()).restore(node));
+        }
+    }
+
+    private void update(Event event) {
         NodeView view = view(event.node());
         view.advanceTo(event.source());
-        try {
-            view.apply(event.type(), event.members());
-            if (event.type().equals("annotation")) {
-                annotate(
-                        event.millis(),
-                        event.node(),
-                        JsonReader.object("{" + event.members() + "}"));
-            }
-            if (event.node() == self && event.type().startsWith("node-")) {
-                Map<String, Object> fields = JsonReader.object("{" + event.members() + "}");
-                view((int) JsonReader.number(fields, "id", 0))
-                        .setUp(event.type().equals("node-up"), JsonReader.text(fields, "version"));
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.warn(
-                    "ignored a malformed event from n{} (type {}): {}",
-                    event.node(),
-                    event.type(),
-                    e.getMessage());
-        }
-    }
-
-    private void annotate(long millis, int node, Map<String, Object> fields) {
-        annotations.add(millis, node, JsonReader.text(fields, "text"));
-    }
-
-    @Override
-    public void restore(String json) {
-        try {
-            Map<String, Object> line = JsonReader.object(json);
-            NodeView view = view((int) JsonReader.number(line, "node", self));
-            view.advanceTo(JsonReader.number(line, "src", 0));
-            String type = JsonReader.text(line, "type");
-            if (type.equals("snapshot")) {
-                for (Map<String, Object> each : JsonReader.objects(line, "nodes")) {
-                    view((int) JsonReader.number(each, "id", 0)).restore(each);
-                }
-            } else if (type.equals("annotation")) {
-                int node = (int) JsonReader.number(line, "node", self);
-                annotate(JsonReader.number(line, "t", 0), node, line);
-            } else {
-                int from = type.equals("stats") ? json.indexOf("\"stats\":{") : 1;
-                view.apply(type, json.substring(from, json.length() - 1));
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("ignored a malformed line in the event journal: {}", e.getMessage());
+        view.apply(event.body());
+        if (event.body() instanceof EventBody.Annotation(String text)) {
+            annotations.add(event.millis(), event.node(), text);
         }
     }
 
     @Override
-    public String snapshot(long oldest, long newest) {
-        NodeView own = view(self);
-        JsonFields out = new JsonFields();
-        out.number("v", 1)
-                .text("version", version)
-                .number("oldest", oldest)
-                .number("newest", newest);
-        own.writeLeader(out);
-        List<String> nodes = new ArrayList<>();
-        boolean isMember = false;
-        for (Reply.Member member : members) {
-            isMember |= member.id() == self;
-            nodes.add(node(member));
+    public EventBody.Snapshot snapshot(long oldest, long newest) {
+        List<Reply.Member> known = members;
+        List<Reply.Member> shown = new ArrayList<>(known);
+        if (known.stream().noneMatch(member -> member.id() == self)) {
+            shown.addFirst(unknownMember(self));
         }
-        if (!isMember) {
-            nodes.addFirst(node(unknownMember(self)));
-        }
-        if (members.isEmpty()) {
+        if (known.isEmpty()) {
             // Raft has not reported the members yet. A journal file may start with this snapshot,
             // so it must contain each node's last event id, or the next start could not resume.
-            List.copyOf(views.keySet()).stream()
+            views.keySet().stream()
                     .filter(id -> id > 0 && id != self)
-                    .forEach(id -> nodes.add(node(unknownMember(id))));
+                    .forEach(id -> shown.add(unknownMember(id)));
         }
-        out.json("nodes", "[" + String.join(",", nodes) + "]");
-        out.json("origins", origins());
-        return out.toString();
+        NodeView own = view(self);
+        return new EventBody.Snapshot(
+                1,
+                version,
+                oldest,
+                newest,
+                own.leader(),
+                own.term(),
+                shown.stream().map(member -> view(member.id()).state(member)).toList(),
+                routes.all().stream().map(ClusterProjection::origins).toList());
     }
 
     private static Reply.Member unknownMember(int id) {
         return new Reply.Member(id, "", "", Reply.MemberKind.LEARNER, false);
     }
 
-    private String node(Reply.Member member) {
-        JsonFields out = new JsonFields();
-        out.number("id", member.id())
-                .text("raft", member.raft())
-                .text("edge", member.edge())
-                .text("kind", member.kind().name().toLowerCase(Locale.ROOT));
-        view(member.id()).write(out, member.id() == self);
-        return out.object();
-    }
-
-    private String origins() {
-        List<String> all = new ArrayList<>();
-        for (Routes.Listed listed : routes.all()) {
-            Route route = listed.route();
-            List<String> origins = route.origins().stream().map(OriginAddress::toString).toList();
-            all.add(
-                    new JsonFields()
-                            .text("pattern", route.pattern().pattern())
-                            .text("host", listed.hosts())
-                            .texts("origins", origins)
-                            .object());
-        }
-        return "[" + String.join(",", all) + "]";
+    private static EventBody.RouteOrigins origins(Routes.Listed listed) {
+        Route route = listed.route();
+        List<String> origins = route.origins().stream().map(OriginAddress::toString).toList();
+        return new EventBody.RouteOrigins(route.pattern().pattern(), listed.hosts(), origins);
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.ClusterListener;
@@ -11,10 +12,10 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.neurod.events.journal.Event;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.neurod.events.journal.JournalLimits;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.neurod.prediction.PredictionListener;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.prefetch.PrefetchCache;
@@ -110,8 +111,8 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         }
 
         @Override
-        public void publish(String type, String members) {
-            eventBus.publish(type, members);
+        public void publish(EventBody body) {
+            eventBus.publish(body);
         }
     }
 
@@ -206,27 +207,17 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
 
     /** Publishes a successful reload. */
     public void reloaded(String changed) {
-        reload(true, changed, "");
+        eventBus.publish(new EventBody.Reload(true, changed, ""));
     }
 
     /** Publishes a failed reload. */
     public void reloadFailed(String error) {
-        reload(false, "", error);
-    }
-
-    private void reload(boolean isOk, String changed, String error) {
-        eventBus.publish(
-                "reload",
-                new JsonFields()
-                        .truth("ok", isOk)
-                        .text("changed", changed)
-                        .text("error", error)
-                        .toString());
+        eventBus.publish(new EventBody.Reload(false, "", error));
     }
 
     /** Publishes the start, a change or the end of a problem. */
-    public void alert(JsonFields problem) {
-        eventBus.publish("alert", problem.toString());
+    public void alert(EventBody.Alert alert) {
+        eventBus.publish(alert);
     }
 
     /**
@@ -238,7 +229,7 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         if (annotations().isFull(nowMillis)) {
             return false;
         }
-        eventBus.publish("annotation", new JsonFields().text("text", text).toString());
+        eventBus.publish(new EventBody.Annotation(text));
         return true;
     }
 
@@ -253,7 +244,7 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
     }
 
     /** Returns the last metrics of the other members. On the event bus thread only. */
-    public Map<Integer, String> statsOfOthers() {
+    public Map<Integer, ObjectNode> statsOfOthers() {
         return projection.statsOfOthers();
     }
 

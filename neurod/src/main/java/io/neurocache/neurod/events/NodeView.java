@@ -1,11 +1,9 @@
 package io.neurocache.neurod.events;
 
-import io.neurocache.neurod.json.JsonFields;
-import io.neurocache.neurod.json.JsonReader;
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.Set;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neurod.events.journal.EventBody;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,22 +13,20 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class NodeView {
-    private static final int MAX_CELLS = 4_096;
-    private static final String STATS = "\"stats\":";
 
-    private final SortedSet<Long> misses = new TreeSet<>();
+    private final SortedSet<Integer> misses = new TreeSet<>();
     private String role = "unknown";
     private String version = "";
     private String model = "";
     private String action = "";
     private long term;
-    private long leader;
+    private int leader;
     private long commit;
     private long applied;
     private long electionMillis;
     private long last;
     private @Nullable Boolean isUp;
-    private @Nullable String stats;
+    private @Nullable ObjectNode stats;
     private int[] occupied = {};
     private int[] classes = {};
 
@@ -55,129 +51,90 @@ final class NodeView {
         }
     }
 
-    /** Returns its last metrics as JSON, or null. */
-    @Nullable String stats() {
+    /** Returns its last metrics, or null. */
+    @Nullable ObjectNode stats() {
         return stats;
     }
 
     /** Applies one of its events. */
-    void apply(String type, String members) throws IOException {
-        switch (type) {
-            case "stats" -> stats = stats(members);
-            case "leader" -> {
-                Map<String, Object> fields = JsonReader.object("{" + members + "}");
-                leader = JsonReader.number(fields, "id", 0);
-                term = Math.max(term, JsonReader.number(fields, "term", 0));
-                electionMillis = JsonReader.number(fields, "election_ms", electionMillis);
+    void apply(EventBody event) {
+        switch (event) {
+            case EventBody.Stats all -> stats = all.stats();
+            case EventBody.Leader known -> {
+                leader = known.id();
+                term = Math.max(term, known.term());
+                electionMillis =
+                        known.electionMillis() > 0 ? known.electionMillis() : electionMillis;
             }
-            case "commit" -> {
-                Map<String, Object> fields = JsonReader.object("{" + members + "}");
-                commit = JsonReader.number(fields, "index", 0);
-                applied = JsonReader.number(fields, "applied", 0);
-                term = JsonReader.number(fields, "term", 0);
-                role = JsonReader.text(fields, "role");
+            case EventBody.Commit progress -> {
+                commit = progress.index();
+                applied = progress.applied();
+                term = progress.term();
+                role = progress.role();
             }
-            case "node-up" ->
-                    misses.remove(
-                            JsonReader.number(JsonReader.object("{" + members + "}"), "id", 0));
-            case "node-down" -> {
-                long id = JsonReader.number(JsonReader.object("{" + members + "}"), "id", 0);
-                if (id > 0) {
-                    misses.add(id);
-                }
-            }
-            case "model" -> model = JsonReader.text(JsonReader.object("{" + members + "}"), "id");
-            case "policy" ->
-                    action = JsonReader.text(JsonReader.object("{" + members + "}"), "action");
-            case "slab" -> slab(JsonReader.object("{" + members + "}"));
+            case EventBody.NodeUp other -> misses.remove(other.id());
+            case EventBody.NodeDown other when other.id() > 0 -> misses.add(other.id());
+            case EventBody.Model active -> model = active.id();
+            case EventBody.Policy active -> action = active.action();
+            case EventBody.SlabRange range -> merge(range);
             default -> {
                 // Other events do not change the state.
             }
         }
     }
 
-    /**
-     * Returns the metrics object. Snapshots include it verbatim, so the event must not have other
-     * fields.
-     */
-    private static String stats(String members) throws IOException {
-        Map<String, Object> fields = JsonReader.object("{" + members + "}");
-        boolean isOnlyField = members.startsWith(STATS) && fields.keySet().equals(Set.of("stats"));
-        if (!isOnlyField || !(fields.get("stats") instanceof Map<?, ?>)) {
-            throw new IOException("the event does not consist of metrics");
+    private void merge(EventBody.SlabRange range) {
+        if (range.cells() != occupied.length) {
+            occupied = new int[range.cells()];
+            classes = new int[range.cells()];
         }
-        return members.substring(STATS.length());
-    }
-
-    private void slab(Map<String, Object> fields) throws IOException {
-        int cells = (int) JsonReader.number(fields, "cells", 0);
-        int base = (int) JsonReader.number(fields, "base", 0);
-        int[] occ = JsonReader.numbers(fields, "occ");
-        int[] cls = JsonReader.numbers(fields, "cls");
-        boolean fits = base >= 0 && cells <= MAX_CELLS && base + occ.length <= cells;
-        if (cells < 1 || !fits || occ.length != cls.length) {
-            throw new IOException("invalid range of the slab map");
-        }
-        if (cells != occupied.length) {
-            occupied = new int[cells];
-            classes = new int[cells];
-        }
-        System.arraycopy(occ, 0, occupied, base, occ.length);
-        System.arraycopy(cls, 0, classes, base, cls.length);
+        System.arraycopy(range.occ(), 0, occupied, range.base(), range.occ().length);
+        System.arraycopy(range.cls(), 0, classes, range.base(), range.cls().length);
     }
 
     /**
      * Restores the state from a snapshot of an earlier process, except for what changes quickly.
      */
-    void restore(Map<String, Object> view) {
-        last = JsonReader.number(view, "last", 0);
-        version = JsonReader.text(view, "version");
-        model = JsonReader.text(view, "model");
-        action = JsonReader.text(view, "action");
-        electionMillis = JsonReader.number(view, "election_ms", 0);
-        if (view.get("slab") instanceof Map<?, ?> map && map.get("occ") != null) {
-            Map<String, Object> slab = Map.of("occ", map.get("occ"), "cls", map.get("cls"));
-            occupied = JsonReader.numbers(slab, "occ");
-            classes = JsonReader.numbers(slab, "cls");
-            if (classes.length != occupied.length) {
-                classes = Arrays.copyOf(classes, occupied.length);
-            }
-        }
+    void restore(EventBody.NodeState state) {
+        last = state.last();
+        version = state.version();
+        model = state.model();
+        action = state.action();
+        electionMillis = state.electionMillis();
+        occupied = state.slab().occ();
+        classes = state.slab().cls();
     }
 
-    /** Writes the leader that it follows and the term. */
-    void writeLeader(JsonFields out) {
-        out.number("leader", leader).number("term", term);
+    /** Returns the leader that it follows. */
+    int leader() {
+        return leader;
     }
 
-    /**
-     * Writes its state as part of a snapshot.
-     *
-     * @param isSelf whether this is the local node
-     */
-    void write(JsonFields out, boolean isSelf) {
-        Boolean isShownUp = isSelf ? Boolean.TRUE : isUp;
-        if (electionMillis > 0) {
-            out.number("election_ms", electionMillis);
-        }
-        out.json("up", String.valueOf(isShownUp))
-                .text("version", version)
-                .text("role", role)
-                .number("term", term)
-                .number("leader", leader)
-                .number("commit", commit)
-                .number("applied", applied)
-                .number("last", last)
-                .json("misses", misses.toString())
-                .text("model", model)
-                .text("action", action)
-                .json(
-                        "slab",
-                        new JsonFields()
-                                .number("cells", occupied.length)
-                                .numbers("occ", occupied, 0, occupied.length)
-                                .numbers("cls", classes, 0, classes.length)
-                                .object())
-                .json("stats", stats == null ? "null" : stats);
+    long term() {
+        return term;
+    }
+
+    /** Returns its part of a snapshot. */
+    EventBody.NodeState state(Reply.Member member) {
+        var slab = new EventBody.SlabCells(occupied.length, occupied.clone(), classes.clone());
+        return new EventBody.NodeState(
+                member.id(),
+                member.raft(),
+                member.edge(),
+                member.kind(),
+                electionMillis,
+                isUp,
+                version,
+                role,
+                term,
+                leader,
+                commit,
+                applied,
+                last,
+                List.copyOf(misses),
+                model,
+                action,
+                slab,
+                stats);
     }
 }

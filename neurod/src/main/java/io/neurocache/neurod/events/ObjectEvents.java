@@ -2,13 +2,15 @@ package io.neurocache.neurod.events;
 
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
-import io.neurocache.neurod.json.JsonFields;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.predict.prefetch.PrefetchCache;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * Publishes events about single objects, limited to a number of each kind per second. Safe from any
@@ -17,11 +19,12 @@ import java.util.function.BiConsumer;
 final class ObjectEvents implements CacheObserver, EvictionListener {
     private static final int PER_SECOND = 50;
     private static final int MAX_NAMES = 4;
+    private static final int MAX_KEY_CHARS = 256;
     private static final int MAX_PREFETCHES_BYTES = 1 << 20;
     private static final double MICROS_PER_MILLI = 1_000;
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private final BiConsumer<String, String> publisher;
+    private final Consumer<EventBody> publisher;
     private final String policy;
     private final EventSampler fills = new EventSampler(PER_SECOND);
     private final EventSampler evictions = new EventSampler(PER_SECOND);
@@ -38,7 +41,7 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
      *
      * @param policy the name of the eviction policy
      */
-    ObjectEvents(String policy, BiConsumer<String, String> publisher) {
+    ObjectEvents(String policy, Consumer<EventBody> publisher) {
         this.policy = policy;
         this.publisher = publisher;
     }
@@ -71,16 +74,10 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
                     case FillInfo.CLIENT -> "put";
                     default -> "peer";
                 };
-        JsonFields fields =
-                new JsonFields()
-                        .key("key", key)
-                        .text("from", from)
-                        .number("bytes", how.bytes())
-                        .rounded("ms", how.tookMicros() / MICROS_PER_MILLI);
-        if (how.peer() > 0) {
-            fields.number("peer", how.peer());
-        }
-        publisher.accept("fill", fields.number("sample", represented).toString());
+        double millis = how.tookMicros() / MICROS_PER_MILLI;
+        int peer = Math.max(0, how.peer());
+        publisher.accept(
+                new EventBody.Fill(shown(key), from, how.bytes(), millis, peer, represented));
     }
 
     @Override
@@ -97,14 +94,8 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
 
     @Override
     public void evicted(String key, long bytes) {
-        publisher.accept(
-                "evict",
-                new JsonFields()
-                        .key("key", key)
-                        .number("bytes", bytes)
-                        .text("policy", policy)
-                        .number("sample", Math.max(1, evictionSample.get()))
-                        .toString());
+        int represented = Math.max(1, evictionSample.get());
+        publisher.accept(new EventBody.Evict(shown(key), bytes, policy, represented));
     }
 
     /**
@@ -118,14 +109,8 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
         }
         int represented = prefetches.sample(now);
         if (represented > 0) {
-            publisher.accept(
-                    "prefetch",
-                    new JsonFields()
-                            .key("key", key)
-                            .rounded("score", odds)
-                            .text("reason", Float.isNaN(odds) ? "refresh" : "session")
-                            .number("sample", represented)
-                            .toString());
+            String reason = Float.isNaN(odds) ? "refresh" : "session";
+            publisher.accept(new EventBody.PrefetchStarted(shown(key), odds, reason, represented));
         }
     }
 
@@ -142,15 +127,10 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
                     started == null || end == PrefetchCache.End.UNUSED
                             ? Double.NaN
                             : (now - started) / NANOS_PER_MILLI;
+            boolean isUsed = end != PrefetchCache.End.UNUSED;
+            boolean isLate = end == PrefetchCache.End.LATE;
             publisher.accept(
-                    "prefetch",
-                    new JsonFields()
-                            .key("key", key)
-                            .truth("used", end != PrefetchCache.End.UNUSED)
-                            .truth("late", end == PrefetchCache.End.LATE)
-                            .rounded("lead_ms", lead)
-                            .number("sample", represented)
-                            .toString());
+                    new EventBody.PrefetchEnded(shown(key), isUsed, isLate, lead, represented));
         }
     }
 
@@ -163,23 +143,15 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
         if (!isPublished || purges.sample(System.nanoTime()) == 0) {
             return;
         }
-        String scope =
-                switch (purge.target()) {
-                    case KEYS -> "keys";
-                    case PREFIX -> "prefix";
-                    case TAGS -> "tags";
-                    case ALL -> "all";
-                };
-        List<String> names = purge.names().stream().limit(MAX_NAMES).map(JsonFields::cut).toList();
-        publisher.accept(
-                "purge",
-                new JsonFields()
-                        .text("scope", scope)
-                        .texts("names", names)
-                        .truth("soft", purge.isSoft())
-                        .number("count", found)
-                        .number("index", index)
-                        .number("by", 0)
-                        .toString());
+        String scope = purge.target().name().toLowerCase(Locale.ROOT);
+        List<String> names =
+                purge.names().stream().limit(MAX_NAMES).map(ObjectEvents::shown).toList();
+        publisher.accept(new EventBody.Purged(scope, names, purge.isSoft(), found, index, 0));
+    }
+
+    /** Returns a cache key without secrets. A long one is cut and ends in an ellipsis. */
+    static String shown(String key) {
+        String text = UrlText.of(key);
+        return text.length() <= MAX_KEY_CHARS ? text : text.substring(0, MAX_KEY_CHARS - 1) + "…";
     }
 }

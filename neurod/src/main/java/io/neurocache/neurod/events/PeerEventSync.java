@@ -1,24 +1,24 @@
 package io.neurocache.neurod.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neurod.events.journal.Event;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
-import io.neurocache.neurod.json.JsonFields;
-import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.Fields;
+import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,11 +60,6 @@ final class PeerEventSync {
     /** Requests only events from now on. */
     private static final long FROM_NOW = -1;
 
-    /** Matches no position. */
-    private static final long NOTHING = Long.MIN_VALUE;
-
-    private static final Pattern TYPE = Pattern.compile("[a-z][a-z-]{0,31}");
-
     private final int self;
     private final String version;
     private final Supplier<List<Reply.Member>> members;
@@ -85,10 +80,14 @@ final class PeerEventSync {
         boolean tryPublish(Event event);
 
         /** Publishes an event of this node. */
-        void publish(String type, String members);
+        void publish(EventBody body);
     }
 
     private record PeerMessage(int from, ByteString body) {}
+
+    record Poll(long after, String version) {}
+
+    record Batch(long behind, long reached, List<String> lines) {}
 
     /** The state of the exchange with another node. */
     private static final class PeerState {
@@ -189,68 +188,63 @@ final class PeerEventSync {
             return;
         }
         try {
-            Map<String, Object> body = JsonReader.object(text(message.body()));
+            ByteString body = message.body();
+            boolean isPoll =
+                    Fields.of(body, Set.of("after"), ErrorCode.INVALID_REQUEST).has("after");
             from.receivedNanos = nowNanos;
-            if (body.containsKey("after")) {
-                from.requestedAfter = JsonReader.number(body, "after", FROM_NOW);
-                from.searchedId = from.requestedAfter;
+            if (isPoll) {
+                Poll poll = JsonRecords.read(body, Poll.class);
+                from.requestedAfter = poll.after();
+                from.searchedId = poll.after();
                 from.requestReceivedNanos = nowNanos;
                 from.isReplyDue = true;
-                markUp(message.from(), from, JsonReader.text(body, "version"));
+                markUp(message.from(), from, poll.version());
             } else {
-                handleReply(message.from(), from, body);
+                handleReply(message.from(), from, JsonRecords.read(body, Batch.class));
             }
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             LOG.warn("ignored a malformed message from n{}: {}", message.from(), e.getMessage());
         }
-    }
-
-    private static String text(ByteString body) {
-        return new String(body.backing(), body.offset(), body.length(), UTF_8);
     }
 
     private void markUp(int id, PeerState peer, String itsVersion) {
         if (!peer.isUp) {
             peer.isUp = true;
             peer.isDown = false;
-            host.publish(
-                    "node-up",
-                    new JsonFields()
-                            .number("id", id)
-                            .text("addr", peer.address)
-                            .text("version", itsVersion)
-                            .toString());
+            host.publish(new EventBody.NodeUp(id, peer.address, itsVersion));
         }
     }
 
-    private void handleReply(int id, PeerState from, Map<String, Object> body) throws IOException {
-        if (JsonReader.number(body, "behind", NOTHING) != from.reached) {
+    private void handleReply(int id, PeerState from, Batch batch) throws IOException {
+        if (batch.behind() != from.reached) {
             return;
         }
-        long reached = JsonReader.number(body, "reached", FROM_NOW);
-        if (body.get("lines") instanceof List<?> lines) {
-            for (Object line : lines) {
-                if (line instanceof String text && !accept(id, from, text)) {
-                    // The queue is full. The rest is requested again after RETRY_NANOS.
-                    return;
-                }
+        for (String line : batch.lines()) {
+            if (!accept(id, from, line)) {
+                // The queue is full. The rest is requested again after RETRY_NANOS.
+                return;
             }
         }
-        from.reached = reached;
+        from.reached = batch.reached();
         // Not reached after an error: then the request is repeated later, not immediately.
         from.isRequested = false;
     }
 
     private boolean accept(int id, PeerState from, String line) throws IOException {
-        Event event = Event.of(line);
+        Event event;
+        try {
+            event = Event.ofPeer(id, line);
+        } catch (IllegalArgumentException e) {
+            // During an upgrade. Requesting it again would block all later events.
+            LOG.debug(
+                    "skipped an event of n{} that this version cannot read: {}",
+                    id,
+                    e.getMessage());
+            return true;
+        }
         if (event.source() <= from.reached) {
             return true;
         }
-        if (event.node() != id || !TYPE.matcher(event.type()).matches()) {
-            throw new IOException("it contains an event of n" + event.node());
-        }
-        // Invalid JSON must not get into the journal.
-        JsonReader.object("{" + event.members() + "}");
         boolean isAccepted = host.tryPublish(event);
         if (isAccepted) {
             from.reached = event.source();
@@ -266,9 +260,7 @@ final class PeerEventSync {
             each.isDown = true;
             each.isUp = false;
             String reason = "no message for " + DOWN_NANOS / 1_000_000_000L + " s";
-            host.publish(
-                    "node-down",
-                    new JsonFields().number("id", id).text("reason", reason).toString());
+            host.publish(new EventBody.NodeDown(id, reason));
         }
     }
 
@@ -313,20 +305,14 @@ final class PeerEventSync {
     }
 
     private static ByteString reply(long behind, long reached, List<String> lines) {
-        JsonFields reply =
-                new JsonFields()
-                        .number("behind", behind)
-                        .number("reached", reached)
-                        .texts("lines", lines);
-        return ByteString.utf8(reply.object());
+        return ByteString.wrap(JsonRecords.bytes(new Batch(behind, reached, lines)));
     }
 
     private void request(int id, PeerState each, long nowNanos) {
         if (!each.isRequested || nowNanos - each.requestedNanos >= RETRY_NANOS) {
             each.isRequested = true;
             each.requestedNanos = nowNanos;
-            JsonFields request = new JsonFields().number("after", each.reached);
-            host.send(id, ByteString.utf8(request.text("version", version).object()));
+            host.send(id, ByteString.wrap(JsonRecords.bytes(new Poll(each.reached, version))));
         }
     }
 }

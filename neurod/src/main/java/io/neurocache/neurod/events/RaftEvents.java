@@ -2,7 +2,7 @@ package io.neurocache.neurod.events;
 
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.neurod.json.JsonFields;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Message;
 import java.time.Duration;
@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes events about the Raft server: rare ones immediately, frequent ones as summaries.
@@ -25,14 +26,14 @@ final class RaftEvents {
     private static final long HEARTBEAT_NANOS = 1_000_000_000L;
 
     private final int self;
-    private final BiConsumer<String, String> publisher;
+    private final Consumer<EventBody> publisher;
     private final Map<Integer, AppendCounts> appends = new HashMap<>();
     private SortedMap<Integer, Reply.Member> members = new TreeMap<>();
     private final Supplier<Duration> electionTimeout;
     private long electionTerm;
     private boolean isPreElection;
-    private String lastLeader = "";
-    private String lastCommit = "";
+    private EventBody.@Nullable Leader lastLeader;
+    private EventBody.@Nullable Commit lastCommit;
 
     /** What was sent to one follower since the last event. */
     private static final class AppendCounts {
@@ -46,9 +47,9 @@ final class RaftEvents {
      * Creates the publisher.
      *
      * @param electionTimeout returns the election timeout, reported with every new leader
-     * @param publisher publishes an event, given its type and fields; safe from any thread
+     * @param publisher publishes an event; safe from any thread
      */
-    RaftEvents(int self, Supplier<Duration> electionTimeout, BiConsumer<String, String> publisher) {
+    RaftEvents(int self, Supplier<Duration> electionTimeout, Consumer<EventBody> publisher) {
         this.self = self;
         this.electionTimeout = electionTimeout;
         this.publisher = publisher;
@@ -84,32 +85,15 @@ final class RaftEvents {
         }
         electionTerm = term;
         isPreElection = isPre;
-        String reason = isTransfer ? "transfer" : "timeout";
-        JsonFields fields = new JsonFields().number("term", term).truth("pre", isPre);
-        publisher.accept("election", fields.text("reason", reason).toString());
+        publisher.accept(new EventBody.Election(term, isPre, isTransfer ? "transfer" : "timeout"));
     }
 
     private void voted(int candidate, long term, boolean isGranted, boolean isPre) {
-        publisher.accept(
-                "vote",
-                new JsonFields()
-                        .number("from", self)
-                        .number("to", candidate)
-                        .number("term", term)
-                        .truth("granted", isGranted)
-                        .truth("pre", isPre)
-                        .toString());
+        publisher.accept(new EventBody.Vote(self, candidate, term, isGranted, isPre));
     }
 
     private void snapshot(int to, long bytes, String phase) {
-        publisher.accept(
-                "snap",
-                new JsonFields()
-                        .number("from", self)
-                        .number("to", to)
-                        .number("bytes", bytes)
-                        .text("phase", phase)
-                        .toString());
+        publisher.accept(new EventBody.SnapshotTransfer(self, to, bytes, phase));
     }
 
     private void add(Message.AppendEntries append) {
@@ -129,11 +113,10 @@ final class RaftEvents {
         // In a new term a further election is an event again, even if this node was a candidate
         // before.
         electionTerm = leader == HardState.NONE ? electionTerm : 0;
-        JsonFields fields = new JsonFields().number("id", leader).number("term", term);
-        String event = fields.number("election_ms", electionTimeout.get().toMillis()).toString();
+        var event = new EventBody.Leader(leader, term, electionTimeout.get().toMillis());
         if (!event.equals(lastLeader)) {
             lastLeader = event;
-            publisher.accept("leader", event);
+            publisher.accept(event);
         }
     }
 
@@ -161,9 +144,7 @@ final class RaftEvents {
     }
 
     private void member(String op, int id, String address) {
-        publisher.accept(
-                "member",
-                new JsonFields().text("op", op).number("id", id).text("addr", address).toString());
+        publisher.accept(new EventBody.Member(op, id, address));
     }
 
     /** Publishes the summaries and the progress of this node. */
@@ -174,16 +155,10 @@ final class RaftEvents {
             appends.forEach(
                     (to, sum) -> publishAppends(to, sum, matches.getOrDefault(to, 0L), nowNanos));
         }
-        String commit =
-                new JsonFields()
-                        .number("index", now.commit())
-                        .number("applied", now.applied())
-                        .number("term", now.term())
-                        .text("role", role(now))
-                        .toString();
+        var commit = new EventBody.Commit(now.commit(), now.applied(), now.term(), role(now));
         if (!commit.equals(lastCommit)) {
             lastCommit = commit;
-            publisher.accept("commit", commit);
+            publisher.accept(commit);
         }
     }
 
@@ -201,15 +176,8 @@ final class RaftEvents {
             return;
         }
         publisher.accept(
-                "append",
-                new JsonFields()
-                        .number("from", self)
-                        .number("to", to)
-                        .number("n", counts.messages)
-                        .number("entries", counts.entries)
-                        .number("bytes", counts.bytes)
-                        .number("match", match)
-                        .toString());
+                new EventBody.Append(
+                        self, to, counts.messages, counts.entries, counts.bytes, match));
         counts.messages = 0;
         counts.entries = 0;
         counts.bytes = 0;

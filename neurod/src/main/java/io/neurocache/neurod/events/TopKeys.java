@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events;
 
+import io.neurocache.neurod.events.journal.EventBody.KeyCount;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,9 +21,6 @@ final class TopKeys {
 
     private Map<String, int[]> counts = new HashMap<>();
     private int chars;
-
-    /** A key and its number of requests. */
-    record KeyCount(String key, int count) {}
 
     /** Counts a request for a key. */
     synchronized void add(String key) {

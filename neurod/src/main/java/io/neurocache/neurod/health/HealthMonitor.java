@@ -72,7 +72,7 @@ public final class HealthMonitor {
     }
 
     private void publish(Problem problem, Change change) {
-        events.alert(problem.fields().text("state", change.name().toLowerCase(Locale.ROOT)));
+        events.alert(problem.alert(change.name().toLowerCase(Locale.ROOT)));
     }
 
     /** Runs all checks. To be called every second, on the event bus thread. */

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.health;
 
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.json.JsonFields;
 import java.util.Locale;
 
@@ -29,7 +30,7 @@ public record Problem(
         WARNING
     }
 
-    /** Returns the fields for /metrics.json and events. */
+    /** Returns the fields for /metrics.json. */
     public JsonFields fields() {
         return new JsonFields()
                 .text("id", id)
@@ -39,6 +40,12 @@ public record Problem(
                 .number("count", count)
                 .text("message", message)
                 .text("hint", hint);
+    }
+
+    /** Returns the event for its start, a change or its end. */
+    public EventBody.Alert alert(String state) {
+        String level = severity.name().toLowerCase(Locale.ROOT);
+        return new EventBody.Alert(id, level, subject, sinceMillis, count, message, hint, state);
     }
 
     /** Returns the kind, which is the part of the id before the subject. */

@@ -1,9 +1,11 @@
 package io.neurocache.neurod.metrics;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.neurod.events.Annotations;
-import io.neurocache.neurod.json.JsonFields;
-import io.neurocache.neurod.json.JsonReader;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -79,7 +81,7 @@ public final class MetricsHistory {
     /** The numbers of each node since its start, as of the last sample. */
     private final Map<Integer, long[]> totals = new TreeMap<>();
 
-    private final Map<Integer, String> lastStats = new TreeMap<>();
+    private final Map<Integer, ObjectNode> lastStats = new TreeMap<>();
     private long savedMinute;
 
     /** The origin that each group of columns belongs to; null if it is free. */
@@ -112,12 +114,12 @@ public final class MetricsHistory {
             int node,
             long[] now,
             Map<String, long[]> byOrigin,
-            Map<Integer, String> statsOfOthers,
+            Map<Integer, ObjectNode> statsOfOthers,
             long nowMillis) {
         long second = nowMillis / 1_000;
         add(node, second, now, byOrigin);
         statsOfOthers.forEach((other, stats) -> {
-            // Most nodes report every second. The same text again means that nothing has changed.
+            // Most nodes report every second. The same numbers again mean that nothing has changed.
             if (!stats.equals(lastStats.put(other, stats))) {
                 addOther(other, second, stats);
             }
@@ -128,26 +130,17 @@ public final class MetricsHistory {
         }
     }
 
-    private void addOther(int node, long second, String stats) {
-        try {
-            Map<String, Object> sections = JsonReader.object(stats);
-            Map<String, Object> outcomes = JsonReader.child(sections, "outcomes");
-            Map<String, Object> status = JsonReader.child(sections, "status");
-            Map<String, Object> cache = JsonReader.child(sections, "cache");
-            long[] now = new long[COLUMNS.size()];
-            for (int i = 0; i < now.length - 2; i++) {
-                String column = COLUMNS.get(i);
-                now[i] = JsonReader.number(outcomes, column, JsonReader.number(status, column, 0));
-            }
-            now[now.length - 2] = JsonReader.number(cache, "bytes_from_cache", 0) / KIB;
-            now[now.length - 1] =
-                    (JsonReader.number(cache, "bytes_from_origin", 0)
-                                    + JsonReader.number(cache, "bytes_from_peers", 0))
-                            / KIB;
-            add(node, second, now, Map.of());
-        } catch (IOException e) {
-            LOG.debug("ignored the metrics of n{}: {}", node, e.toString());
+    private void addOther(int node, long second, ObjectNode stats) {
+        JsonNode cache = stats.path("cache");
+        long[] now = new long[COLUMNS.size()];
+        for (int i = 0; i < now.length - 2; i++) {
+            now[i] = stats.path(i < OUTCOMES ? "outcomes" : "status").path(COLUMNS.get(i)).asLong();
         }
+        long fetched =
+                cache.path("bytes_from_origin").asLong() + cache.path("bytes_from_peers").asLong();
+        now[now.length - 2] = cache.path("bytes_from_cache").asLong() / KIB;
+        now[now.length - 1] = fetched / KIB;
+        add(node, second, now, Map.of());
     }
 
     /**
@@ -274,44 +267,46 @@ public final class MetricsHistory {
         long to = toMillis / 1_000;
         int used = step == 0 ? HistoryRows.stepFor(from, nowMillis / 1_000) : step;
         List<int[]> rows = own.between(used, from, to);
-        List<JsonFields> nodes = new ArrayList<>();
-        nodes.add(points(new JsonFields().number("node", self), rows, 0, COLUMNS.size()));
+        List<NodePoints> nodes = new ArrayList<>();
+        nodes.add(new NodePoints(self, points(rows, 0, COLUMNS.size())));
         others.forEach((node, each) ->
                 nodes.add(
-                        points(
-                                new JsonFields().number("node", node),
-                                each.between(used, from, to),
-                                0,
-                                COLUMNS.size())));
-        List<JsonFields> byOrigin = new ArrayList<>();
+                        new NodePoints(
+                                node, points(each.between(used, from, to), 0, COLUMNS.size()))));
+        List<OriginPoints> byOrigin = new ArrayList<>();
         for (int i = 0; i < MAX_ORIGINS; i++) {
             String origin = origins[i];
             if (origin != null) {
-                JsonFields fields = new JsonFields().text("origin", origin);
-                byOrigin.add(points(fields, rows, firstColumn(i), ORIGIN_COLUMNS.size()));
+                byOrigin.add(
+                        new OriginPoints(
+                                origin, points(rows, firstColumn(i), ORIGIN_COLUMNS.size())));
             }
         }
-        return new JsonFields()
-                .number("step", used)
-                .texts("columns", COLUMNS)
-                .objects("nodes", nodes)
-                .texts("origin_columns", ORIGIN_COLUMNS)
-                .objects("origins", byOrigin)
-                .objects("annotations", annotations.between(fromMillis, toMillis))
-                .bytes();
+        var notes = annotations.between(fromMillis, toMillis);
+        return JsonRecords.bytes(new Period(used, COLUMNS, nodes, ORIGIN_COLUMNS, byOrigin, notes));
     }
 
-    /** Adds an array of points, each with its time in seconds and its numbers. */
-    private static JsonFields points(JsonFields to, List<int[]> rows, int from, int columns) {
-        StringBuilder points = new StringBuilder("[");
+    record Period(
+            int step,
+            List<String> columns,
+            List<NodePoints> nodes,
+            @JsonProperty("origin_columns") List<String> originColumns,
+            List<OriginPoints> origins,
+            List<Annotations.Annotation> annotations) {}
+
+    record NodePoints(int node, List<int[]> points) {}
+
+    record OriginPoints(String origin, List<int[]> points) {}
+
+    /** Returns a point for each row: its time in seconds, then some of its columns. */
+    private static List<int[]> points(List<int[]> rows, int from, int columns) {
+        List<int[]> points = new ArrayList<>(rows.size());
         for (int[] row : rows) {
-            points.append(points.length() == 1 ? "[" : ",[").append(row[0]);
-            for (int column = from; column < from + columns; column++) {
-                points.append(',').append(row[column + 1]);
-            }
-            points.append(']');
+            int[] point = Arrays.copyOfRange(row, from, from + columns + 1);
+            point[0] = row[0];
+            points.add(point);
         }
-        return to.json("points", points.append(']').toString());
+        return points;
     }
 
     // ---- The file.

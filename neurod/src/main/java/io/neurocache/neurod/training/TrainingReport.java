@@ -1,8 +1,11 @@
 package io.neurocache.neurod.training;
 
-import io.neurocache.neurod.json.JsonReader;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.neurocache.neurod.json.Measured;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.Default;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
-import java.util.Map;
 
 /**
  * The trainer's evaluation of a new model.
@@ -12,26 +15,21 @@ import java.util.Map;
  * @param without share of them predicted correctly without the model, 0 to 1
  * @param with the same with the model
  */
-record TrainingReport(boolean isWorthActivating, long steps, double without, double with) {
+record TrainingReport(
+        @JsonProperty("pays") boolean isWorthActivating,
+        @JsonProperty("judged_steps") @Default long steps,
+        @JsonProperty("top1_without") @Measured double without,
+        @JsonProperty("top1_with") @Measured double with) {
     /**
      * Parses the trainer's line of JSON.
      *
      * @throws IOException if it is malformed or does not say whether the model is worth activating
      */
     static TrainingReport parse(String line) throws IOException {
-        Map<String, Object> report = JsonReader.object(line);
-        if (!(report.get("pays") instanceof Boolean isWorthActivating)) {
-            throw new IOException(
-                    "the trainer did not report whether its model is worth activating");
+        try {
+            return JsonRecords.read(ByteString.utf8(line), TrainingReport.class);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the trainer's report is invalid: " + e.getMessage(), e);
         }
-        return new TrainingReport(
-                isWorthActivating,
-                JsonReader.number(report, "judged_steps", 0),
-                share(report, "top1_without"),
-                share(report, "top1_with"));
-    }
-
-    private static double share(Map<String, Object> report, String name) {
-        return report.get(name) instanceof Number number ? number.doubleValue() : 0;
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
@@ -10,6 +11,8 @@ import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.neurod.events.journal.Event;
+import io.neurocache.neurod.events.journal.EventBody;
+import io.neurocache.neurod.events.journal.EventText;
 import io.neurocache.neurod.json.JsonReader;
 import java.io.IOException;
 import java.util.List;
@@ -38,13 +41,14 @@ class ClusterProjectionTest {
 
     private long number = 70;
 
-    private void apply(int node, String type, String members) {
-        projection.apply(new Event(type, 1, node, node == 1 ? 0 : number++, members));
+    private void apply(int node, String type, String members) throws IOException {
+        projection.apply(
+                new Event(1, node, node == 1 ? 0 : number++, EventText.body(type, members)));
     }
 
     /** Returns the snapshot after validating it against the schema. */
     private Map<String, Object> snapshot(ClusterProjection of) throws IOException {
-        String members = of.snapshot(5, 9);
+        String members = EventText.members(of.snapshot(5, 9));
         schema.accept("snapshot", members);
         return JsonReader.object("{" + members + "}");
     }
@@ -102,7 +106,7 @@ class ClusterProjectionTest {
         assertEquals("lru", two.get("action"));
         assertEquals(List.of(3L), two.get("misses"));
         assertEquals(75L, two.get("last"));
-        assertTrue(projection.snapshot(1, 2).contains("\"stats\":{\"a\":[1,{\"b\":null}]}"));
+        assertTrue(text(projection).contains("\"stats\":{\"a\":[1,{\"b\":null}]}"));
 
         apply(2, "node-up", "\"id\":3,\"addr\":\"\",\"version\":\"\"");
         assertEquals(List.of(), view(2).get("misses"));
@@ -117,8 +121,7 @@ class ClusterProjectionTest {
         assertEquals(500L, view(2).get("election_ms"));
 
         ClusterProjection restarted = new ClusterProjection(1, "0.1.0");
-        String journal = "{\"seq\":4,\"type\":\"snapshot\",\"t\":1,\"node\":1,";
-        restarted.restore(journal + projection.snapshot(1, 2) + "}");
+        restarted.restore(stored(projection.snapshot(1, 2)));
         restarted.members(List.of(member(2, Reply.MemberKind.VOTER)));
         assertEquals(500L, view(restarted, 2).get("election_ms"));
     }
@@ -140,7 +143,7 @@ class ClusterProjectionTest {
         apply(2, "slab", "\"cells\":4,\"base\":0,\"occ\":[1,2,3,4],\"cls\":[64,64,0,-1]");
         apply(2, "slab", "\"cells\":4,\"base\":1,\"occ\":[9,8],\"cls\":[128,128]");
         String expected = "\"slab\":{\"cells\":4,\"occ\":[1,9,8,4],\"cls\":[64,128,128,-1]}";
-        assertTrue(projection.snapshot(1, 2).contains(expected), projection.snapshot(1, 2));
+        assertTrue(text(projection).contains(expected), text(projection));
     }
 
     @ParameterizedTest
@@ -156,65 +159,54 @@ class ClusterProjectionTest {
                 "slab|\"cells\":2,\"base\":0,\"occ\":[99999999999],\"cls\":[1]",
                 "stats|\"x\":1",
                 "stats|\"a\":1,\"b\":[2,3]",
-                "stats|\"stats\":{},\"up\":false",
                 "stats|\"stats\":7",
                 "stats|\"stats\":null",
                 "stats|",
                 "leader|\"id\":\"me\"",
                 "node-down|",
             })
-    void aMalformedEventDoesNotDamageTheSnapshot(String type, String members) throws IOException {
-        apply(2, type, members == null ? "" : members);
-        assertEquals(3, JsonReader.objects(snapshot(projection), "nodes").size());
-        apply(2, "commit", "\"index\":9,\"applied\":8,\"term\":7,\"role\":\"leader\"");
-        assertEquals(9L, view(2).get("commit"));
+    void aMalformedEventNeverReachesTheProjection(String type, String members) {
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> apply(2, type, members == null ? "" : members));
     }
 
     @Test
-    void restoresTheLastEventIdsAfterARestart() {
+    void restoresTheLastEventIdsAfterARestart() throws IOException {
         apply(2, "model", "\"id\":\"abc\",\"precision\":null,\"latency_us\":null");
         apply(2, "slab", "\"cells\":1,\"base\":0,\"occ\":[1],\"cls\":[64]");
-        apply(3, "vote", "\"term\":1");
+        apply(3, "annotation", "\"text\":\"a\"");
         ClusterProjection next = new ClusterProjection(1, "0.1.0");
-        next.restore(line("snapshot", projection.snapshot(1, 2)));
+        next.restore(stored(projection.snapshot(1, 2)));
         assertEquals(71, next.view(2).last());
         assertEquals(72, next.view(3).last());
-        next.restore("{\"seq\":9,\"type\":\"vote\",\"t\":1,\"node\":2,\"src\":75,\"term\":1}");
+        next.restore(new Event(1, 2, 75, new EventBody.Annotation("a")));
         assertEquals(75, next.view(2).last());
         next.members(projection.members());
-        assertTrue(next.snapshot(1, 2).contains("\"model\":\"abc\""));
-        assertTrue(next.snapshot(1, 2).contains("{\"cells\":1,\"occ\":[1],\"cls\":[64]}"));
+        assertTrue(text(next).contains("\"model\":\"abc\""));
+        assertTrue(text(next).contains("{\"cells\":1,\"occ\":[1],\"cls\":[64]}"));
         assertNull(next.view(2).isUp());
     }
 
     @Test
-    void aSnapshotWithoutMembersKeepsTheEventIds() {
-        apply(2, "vote", "\"term\":1");
+    void aSnapshotWithoutMembersKeepsTheEventIds() throws IOException {
+        apply(2, "annotation", "\"text\":\"a\"");
         ClusterProjection second = new ClusterProjection(1, "0.1.0");
-        second.restore(line("snapshot", projection.snapshot(1, 2)));
+        second.restore(stored(projection.snapshot(1, 2)));
         ClusterProjection third = new ClusterProjection(1, "0.1.0");
-        String early = second.snapshot(1, 2);
-        schema.accept("snapshot", early);
-        third.restore(line("snapshot", early));
+        EventBody early = second.snapshot(1, 2);
+        schema.accept("snapshot", EventText.members(early));
+        third.restore(stored(early));
         assertEquals(70, third.view(2).last());
     }
 
-    private static String line(String type, String members) {
-        return "{\"seq\":1,\"type\":\"" + type + "\",\"t\":1,\"node\":1," + members + "}";
+    /** Returns the event as the next process finds it in the journal. */
+    private static Event stored(EventBody body) throws IOException {
+        return EventText.event(EventText.line(1, new Event(1, 1, 0, body)));
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "nonsense",
-                "{\"type\":\"snapshot\",\"nodes\":[1,\"a\",{\"id\":2,\"slab\":{\"occ\":7}}]}",
-                "{\"type\":\"snapshot\",\"nodes\":{}}",
-                "{\"type\":\"slab\"}",
-            })
-    void ignoresAMalformedLine(String line) throws IOException {
-        projection.restore(line);
-        assertEquals(3, JsonReader.objects(snapshot(projection), "nodes").size());
+    private static String text(ClusterProjection of) {
+        return EventText.members(of.snapshot(1, 2));
     }
 
     @Test

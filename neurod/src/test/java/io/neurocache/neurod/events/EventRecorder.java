@@ -1,15 +1,20 @@
 package io.neurocache.neurod.events;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.neurod.events.journal.EventBody;
+import io.neurocache.neurod.events.journal.EventText;
 import io.neurocache.neurod.json.JsonReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Records published events after validating them against the schema. Confined to one thread. */
-final class EventRecorder implements BiConsumer<String, String> {
+final class EventRecorder implements Consumer<EventBody> {
     private static final WireSchema SCHEMA = WireSchema.read();
 
     private final List<Event> events = new ArrayList<>();
@@ -35,8 +40,14 @@ final class EventRecorder implements BiConsumer<String, String> {
     }
 
     @Override
-    public void accept(String type, String members) {
+    public void accept(EventBody body) {
+        String type = body.type();
+        String members = EventText.members(body);
         SCHEMA.accept(type, members);
+        // Other nodes must be able to read it.
+        assertEquals(
+                members,
+                EventText.members(assertDoesNotThrow(() -> EventText.body(type, members))));
         events.add(new Event(type, members));
     }
 

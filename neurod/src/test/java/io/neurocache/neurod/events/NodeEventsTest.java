@@ -14,12 +14,15 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import io.neurocache.neurod.events.journal.Event;
+import io.neurocache.neurod.events.journal.EventBody;
+import io.neurocache.neurod.events.journal.EventText;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.health.Problem;
-import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.RaftServerConfig;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -105,23 +108,27 @@ class NodeEventsTest {
                             2,
                             "it fails: \"<b>\"",
                             "");
-            events.alert(problem.fields().text("state", "started"));
+            events.alert(problem.alert("started"));
             assertTrue(events.annotate("Deployed \"shop\"", System.currentTimeMillis()));
             events.purged(2, new Purge(Purge.Target.ALL, List.of(), false), 4);
             raft.receivedSideChannel(2, ByteString.utf8("{\"after\":-1,\"version\":\"0.2.0\"}"));
             raft.receivedSideChannel(
                     2,
-                    ByteString.utf8(
-                            new JsonFields()
-                                    .number("behind", -1)
-                                    .number("reached", 41)
-                                    .texts(
-                                            "lines",
+                    ByteString.wrap(
+                            JsonRecords.bytes(
+                                    new PeerEventSync.Batch(
+                                            -1,
+                                            41,
                                             List.of(
-                                                    "{\"seq\":41,\"type\":\"vote\",\"t\":1,\"node\":2,"
-                                                        + "\"from\":2,\"to\":1,\"term\":7,\"granted\":true,"
-                                                        + "\"pre\":false}"))
-                                    .object()));
+                                                    EventText.line(
+                                                            41,
+                                                            new Event(
+                                                                    1,
+                                                                    2,
+                                                                    0,
+                                                                    new EventBody.Vote(
+                                                                            2, 1, 7, true,
+                                                                            false))))))));
             events.answered("a", true);
             edge.counters().hits.add(1);
             Set<String> expected =

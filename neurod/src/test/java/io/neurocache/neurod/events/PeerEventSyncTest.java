@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.neurod.json.JsonFields;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.JsonRecords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -107,7 +108,7 @@ class PeerEventSyncTest {
                 deliver();
                 for (SimNode node : nodes) {
                     if (isBusy && random.nextInt(3) == 0) {
-                        node.publish("alert", "\"text\":\"" + published++ + "\"");
+                        node.publish(new EventBody.Annotation("" + published++));
                     }
                     node.tick(now);
                 }
@@ -183,10 +184,9 @@ class PeerEventSyncTest {
         World world = new World(2, 1);
         world.run(30);
         assertEquals(1, world.node(1).published().size());
-        assertEquals("node-up", world.node(1).published().getFirst().type());
         assertEquals(
-                "\"id\":2,\"addr\":\"10.0.0.2:7000\",\"version\":\"v2\"",
-                world.node(1).published().getFirst().members());
+                new EventBody.NodeUp(2, "10.0.0.2:7000", "v2"),
+                world.node(1).published().getFirst().body());
     }
 
     @Test
@@ -199,8 +199,8 @@ class PeerEventSyncTest {
         world.run(1.2);
         assertEquals(1, world.node(1).published("node-down").size());
         assertEquals(
-                "\"id\":3,\"reason\":\"no message for 2 s\"",
-                world.node(1).published("node-down").getFirst().members());
+                new EventBody.NodeDown(3, "no message for 2 s"),
+                world.node(1).published("node-down").getFirst().body());
         assertEquals(2, world.node(3).published("node-down").size());
         world.run(30);
         assertEquals(1, world.node(1).published("node-down").size());
@@ -208,9 +208,9 @@ class PeerEventSyncTest {
         world.disconnected.clear();
         world.run(2);
         assertEquals(3, world.node(1).published("node-up").size());
-        assertTrue(
-                world.node(1).published("node-up").getLast().members().startsWith("\"id\":3"),
-                "of another");
+        assertEquals(
+                new EventBody.NodeUp(3, "10.0.0.3:7000", "v3"),
+                world.node(1).published("node-up").getLast().body());
     }
 
     @Test
@@ -267,15 +267,17 @@ class PeerEventSyncTest {
 
         void reply(long behind, long reached, String... lines) {
             receive(
-                    new JsonFields()
-                            .number("behind", behind)
-                            .number("reached", reached)
-                            .texts("lines", List.of(lines))
-                            .object());
+                    text(
+                            ByteString.wrap(
+                                    JsonRecords.bytes(
+                                            new PeerEventSync.Batch(
+                                                    behind, reached, List.of(lines))))));
         }
 
         static String line(long id) {
-            return "{\"seq\":" + id + ",\"type\":\"vote\",\"t\":1,\"node\":2,\"term\":1}";
+            return "{\"seq\":"
+                    + id
+                    + ",\"type\":\"vote\",\"t\":1,\"node\":2,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}";
         }
 
         void assertIds(Long... ids) {
@@ -358,8 +360,8 @@ class PeerEventSyncTest {
     @Test
     void skipsAnEventThatIsTooLongForAFrame() {
         SingleNode single = new SingleNode();
-        single.node.publish("alert", "\"text\":\"" + "x".repeat(300 << 10) + "\"");
-        single.node.publish("alert", "\"text\":\"next\"");
+        single.node.publish(new EventBody.Annotation("x".repeat(300 << 10)));
+        single.node.publish(new EventBody.Annotation("next"));
         single.tick();
         single.receive("{\"after\":999999,\"version\":\"x\"}");
         single.tick();
@@ -374,9 +376,9 @@ class PeerEventSyncTest {
     @Test
     void splitsLinesThatEscapingMakesTooLongForOneFrame() {
         SingleNode single = new SingleNode();
-        String quotes = "\\\"".repeat(16 << 10);
+        String quotes = "\"".repeat(16 << 10);
         for (int i = 0; i < 3; i++) {
-            single.node.publish("alert", "\"text\":\"" + i + quotes + quotes + "\"");
+            single.node.publish(new EventBody.Annotation("" + i + quotes + quotes));
         }
         single.tick();
         long after = 999_999;
@@ -407,29 +409,38 @@ class PeerEventSyncTest {
     @ValueSource(
             strings = {
                 // Events of another node, or forwarded from a third one.
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":3,\"term\":1}",
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":1,\"term\":1}",
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"src\":7,\"term\":1}",
+                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":3,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}",
+                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":1,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}",
+                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"src\":7,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}",
                 // Invalid JSON, or more than one object.
                 "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"term\":}",
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"term\":1},{\"a\":1}",
+                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1},{\"a\":1}",
                 "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,term:1}",
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"a\":[[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]]}",
+                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"a\":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]}",
                 "hello",
                 "",
-                // Line breaks, which would corrupt a journal or a stream.
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"a\":\n1}",
-                "{\"seq\":42,\"type\":\"vote\",\"t\":1,\"node\":2,\"a\":\r1}",
                 // Invalid types.
-                "{\"seq\":42,\"type\":\"Vote\",\"t\":1,\"node\":2,\"term\":1}",
-                "{\"seq\":42,\"type\":\"a b\",\"t\":1,\"node\":2,\"term\":1}",
-                "{\"seq\":42,\"type\":\"x\\\"y\",\"t\":1,\"node\":2,\"term\":1}",
+                "{\"seq\":42,\"type\":\"Vote\",\"t\":1,\"node\":2,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}",
+                "{\"seq\":42,\"type\":\"a"
+                    + " b\",\"t\":1,\"node\":2,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}",
+                "{\"seq\":42,\"type\":\"x\\\"y\",\"t\":1,\"node\":2,\"from\":2,\"to\":1,\"granted\":true,\"pre\":false,\"term\":1}",
             })
     void rejectsAnInvalidLineAndTheRestOfTheReply(String line) {
         SingleNode single = new SingleNode();
         single.reply(40, 44, SingleNode.line(41), line, SingleNode.line(43));
         single.assertIds(41L);
         assertEquals(List.of(), single.node.published("node-up"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"later", "leader"})
+    void skipsAnEventThatThisVersionCannotRead(String type) {
+        SingleNode single = new SingleNode();
+        String unknown = SingleNode.line(42).replace("vote", type);
+
+        single.reply(40, 44, SingleNode.line(41), unknown, SingleNode.line(43));
+
+        single.assertIds(41L, 43L);
     }
 
     @Test

@@ -2,7 +2,9 @@ package io.neurocache.neurod.events;
 
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neurod.events.journal.Event;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
+import io.neurocache.neurod.events.journal.EventText;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,15 +37,7 @@ final class SimNode implements PeerEventSync.Host {
     /** A line of the journal. */
     record Entry(long id, Event event) {
         String line() {
-            String source = event.source() == 0 ? "" : ",\"src\":" + event.source();
-            return "{\"seq\":%d,\"type\":\"%s\",\"t\":%d,\"node\":%d%s,%s}"
-                    .formatted(
-                            id,
-                            event.type(),
-                            event.millis(),
-                            event.node(),
-                            source,
-                            event.members());
+            return EventText.line(id, event);
         }
     }
 
@@ -123,7 +117,7 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     List<Event> published(String type) {
-        return published().stream().filter(each -> each.type().equals(type)).toList();
+        return published().stream().filter(each -> each.body().type().equals(type)).toList();
     }
 
     // ---- Used by PeerEventSync.
@@ -161,7 +155,7 @@ final class SimNode implements PeerEventSync.Host {
     }
 
     @Override
-    public void publish(String type, String fields) {
-        queue.add(new Event(type, 1, id, 0, fields));
+    public void publish(EventBody body) {
+        queue.add(new Event(1, id, 0, body));
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.neurod.events.journal.EventBody;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +23,9 @@ class TopKeysTest {
         add("often", 9);
         assertEquals(
                 List.of(
-                        new TopKeys.KeyCount("often", 9),
-                        new TopKeys.KeyCount("a", 2),
-                        new TopKeys.KeyCount("b", 2)),
+                        new EventBody.KeyCount("often", 9),
+                        new EventBody.KeyCount("a", 2),
+                        new EventBody.KeyCount("b", 2)),
                 counts.drain(3, (_, _) -> {}));
     }
 
@@ -43,8 +44,8 @@ class TopKeysTest {
         }
         add("first", 3);
         add("late", 100);
-        List<TopKeys.KeyCount> all = counts.drain(Integer.MAX_VALUE, (_, _) -> {});
+        List<EventBody.KeyCount> all = counts.drain(Integer.MAX_VALUE, (_, _) -> {});
         assertEquals(1_024, all.size());
-        assertEquals(new TopKeys.KeyCount("first", 6), all.getFirst());
+        assertEquals(new EventBody.KeyCount("first", 6), all.getFirst());
     }
 }

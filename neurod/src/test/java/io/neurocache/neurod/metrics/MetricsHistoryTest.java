@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.json.JsonReader;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +138,12 @@ class MetricsHistoryTest {
             String stats =
                     "{\"cache\":{\"bytes_from_cache\":%d},\"outcomes\":{\"hit\":%d,\"origin\":1}}"
                             .formatted(4096 * i, 9 * i);
-            history.sample(1, now, Map.of(), Map.of(2, stats), (START + i) * 1_000);
+            history.sample(
+                    1,
+                    now,
+                    Map.of(),
+                    Map.of(2, JsonRecords.read(ByteString.utf8(stats), ObjectNode.class)),
+                    (START + i) * 1_000);
         }
         Map<String, Object> read = read(history, period(START, START + 60, 1));
         Map<String, Object> second = JsonReader.objects(read, "nodes").getLast();

@@ -110,15 +110,17 @@ public final class EventBus implements AutoCloseable {
             LongSupplier nanoClock)
             throws IOException {
         Journal journal =
-                Journal.open(
-                        directory,
-                        limits,
-                        clock.millis(),
-                        line -> {
-                            projection.restore(line.text());
-                            return true;
-                        });
+                Journal.open(directory, limits, clock.millis(), line -> restore(line, projection));
         return new EventBus(journal, node, projection, clock, nanoClock);
+    }
+
+    private static boolean restore(Line line, StateProjection projection) {
+        try {
+            projection.restore(line.event());
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("ignored a malformed line in the event journal: {}", e.getMessage());
+        }
+        return true;
     }
 
     /**
@@ -133,8 +135,8 @@ public final class EventBus implements AutoCloseable {
     }
 
     /** Publishes an event of this node that has just happened. */
-    public void publish(String type, String members) {
-        if (!queue.offer(new Event(type, clock.millis(), node, 0, members))) {
+    public void publish(EventBody body) {
+        if (!queue.offer(new Event(clock.millis(), node, 0, body))) {
             dropped.increment();
         }
     }
@@ -391,8 +393,8 @@ public final class EventBus implements AutoCloseable {
     }
 
     private Event snapshot() {
-        String members = projection.snapshot(journal.oldest(), journal.newest());
-        return new Event("snapshot", clock.millis(), node, 0, members);
+        return new Event(
+                clock.millis(), node, 0, projection.snapshot(journal.oldest(), journal.newest()));
     }
 
     private void serve(long now) {

@@ -1,24 +1,34 @@
 package io.neurocache.neurod.events.journal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A line of the journal, parsed as far as readers need it. The journal has written it, so the order
- * of its fields is known.
+ * A line of the journal. Readers select lines by the fields at the start, and send them on as they
+ * are, so the body is parsed only on request.
  *
  * @param id the event's id
  * @param type its name
- * @param node the node that reported it
  * @param text the complete line without its line break
- * @param dataStart the offset of the fields after {@code "type":"…",}
+ * @param dataStart the offset of the fields after the type
  */
-record Line(long id, String type, int node, String text, int dataStart) {
-    private static final String SEQ = "{\"seq\":";
-    private static final String TYPE = ",\"type\":\"";
-    private static final String NODE = ",\"node\":";
+record Line(long id, String type, long millis, int node, long source, String text, int dataStart) {
+    private static final Pattern START =
+            Pattern.compile(
+                    "\\{\"seq\":(\\d{1,18}),\"type\":\"([a-z][a-z-]{0,31})\","
+                        + "(\"t\":(\\d{1,18})),\"node\":([1-9]\\d{0,9})(?:,\"src\":(\\d{1,18}))?[,}]");
+
+    private static final Map<String, List<Class<?>>> RECORDS =
+            Stream.of(EventBody.class.getPermittedSubclasses())
+                    .collect(Collectors.groupingBy(EventBody::typeOf));
 
     /**
      * Parses a line.
@@ -26,45 +36,49 @@ record Line(long id, String type, int node, String text, int dataStart) {
      * @throws IOException if it is not a line of a journal
      */
     static Line parse(byte[] bytes, int offset, int length) throws IOException {
-        String text = new String(bytes, offset, length, UTF_8);
-        Line line = tryParse(text);
-        if (line == null) {
-            throw new IOException("not a journal line: " + shortened(text));
-        }
-        return line;
+        return parse(new String(bytes, offset, length, StandardCharsets.UTF_8));
     }
 
-    private static @Nullable Line tryParse(String text) {
-        int idEnd = text.indexOf(TYPE);
-        int typeStart = idEnd + TYPE.length();
-        int typeEnd = text.indexOf("\",", typeStart);
-        int node = text.indexOf(NODE);
-        if (!text.startsWith(SEQ) || idEnd < 0 || typeEnd < 0 || node < typeEnd || !ends(text)) {
-            return null;
+    static Line parse(String text) throws IOException {
+        Matcher start = START.matcher(text);
+        if (!start.lookingAt() || !text.endsWith("}") || number(start, 5) > Integer.MAX_VALUE) {
+            String shown = text.length() <= 80 ? text : text.substring(0, 80) + "…";
+            throw new IOException("not a journal line: " + shown);
         }
-        int nodeStart = node + NODE.length();
-        int nodeEnd = nodeStart;
-        while (Character.isDigit(text.charAt(nodeEnd))) {
-            nodeEnd++;
-        }
-        try {
-            return new Line(
-                    Long.parseLong(text, SEQ.length(), idEnd, 10),
-                    text.substring(typeStart, typeEnd),
-                    Integer.parseInt(text, nodeStart, nodeEnd, 10),
-                    text,
-                    typeEnd + 2);
-        } catch (NumberFormatException e) {
-            return null;
-        }
+        return new Line(
+                number(start, 1),
+                start.group(2),
+                number(start, 4),
+                (int) number(start, 5),
+                number(start, 6),
+                text,
+                start.start(3));
     }
 
-    private static boolean ends(String text) {
-        return text.charAt(text.length() - 1) == '}';
+    private static long number(Matcher match, int group) {
+        return match.group(group) == null ? 0 : Long.parseLong(match.group(group));
     }
 
-    private static String shortened(String text) {
-        return text.length() <= 80 ? text : text.substring(0, 80) + "…";
+    /**
+     * Parses the whole line.
+     *
+     * @throws IOException if it is not JSON
+     * @throws IllegalArgumentException if no record of its type has these fields
+     */
+    Event event() throws IOException {
+        IllegalArgumentException mismatch = null;
+        for (Class<?> record : RECORDS.getOrDefault(type, List.of())) {
+            try {
+                return new Event(
+                        millis,
+                        node,
+                        source,
+                        (EventBody) JsonRecords.read(ByteString.utf8(text), record));
+            } catch (IllegalArgumentException e) {
+                mismatch = e;
+            }
+        }
+        throw mismatch != null ? mismatch : new IllegalArgumentException("unknown type " + type);
     }
 
     /** Returns the JSON object for a server-sent event: the line without id and type. */

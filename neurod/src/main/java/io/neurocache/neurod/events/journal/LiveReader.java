@@ -76,13 +76,7 @@ final class LiveReader extends EventReader {
         }
         if (after != EventQuery.NOTHING) {
             String reason = after > journal.newest() ? "future" : "expired";
-            Event now = snapshot.get();
-            event(
-                    out,
-                    "reset",
-                    EventQuery.NOTHING,
-                    new Event("reset", now.millis(), now.node(), 0, "\"reason\":\"" + reason + "\"")
-                            .data());
+            notice(out, EventQuery.NOTHING, new EventBody.Reset(reason));
         }
         return snapshot(journal, out);
     }
@@ -91,11 +85,13 @@ final class LiveReader extends EventReader {
     private Journal.Cursor skip(Journal journal, Journal.Cursor at, StringBuilder out)
             throws IOException {
         long to = journal.newest();
-        Event now = snapshot.get();
-        String members =
-                "\"from\":" + at.id() + ",\"to\":" + to + ",\"dropped\":" + (to + 1 - at.id());
-        event(out, "gap", to, new Event("gap", now.millis(), now.node(), 0, members).data());
+        notice(out, to, new EventBody.Gap(at.id(), to, to + 1 - at.id()));
         return snapshot(journal, out);
+    }
+
+    private void notice(StringBuilder out, long id, EventBody body) {
+        Event now = snapshot.get();
+        event(out, body.type(), id, new Event(now.millis(), now.node(), 0, body).data());
     }
 
     private Journal.Cursor snapshot(Journal journal, StringBuilder out) throws IOException {

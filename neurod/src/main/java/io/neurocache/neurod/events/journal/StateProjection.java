@@ -12,16 +12,9 @@ public interface StateProjection {
      */
     void apply(Event event);
 
-    /**
-     * Applies a line that was found when the journal was opened, oldest first.
-     *
-     * @param json the complete line, as in {@code /wire/history}
-     */
-    void restore(String json);
+    /** Applies an event that was found when the journal was opened, oldest first. */
+    void restore(Event event);
 
-    /**
-     * Returns the fields of a {@code snapshot} event with the current state, without the common
-     * ones.
-     */
-    String snapshot(long oldest, long newest);
+    /** Returns the current state, given the ids of the events in the journal. */
+    EventBody.Snapshot snapshot(long oldest, long newest);
 }

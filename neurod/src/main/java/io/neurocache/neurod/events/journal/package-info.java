@@ -6,9 +6,8 @@
  * <pre>{@code
  * EventBus events =
  *         EventBus.open(directory, JournalLimits.DEFAULT, node, projection, Clock.systemUTC());
- * events.onTick(now -> ...);         // on the event bus thread, about twenty times a second
- * events.start();
- * events.publish("leader", "\"id\":2,\"term\":7");
+ * events.start(now -> ..., lost -> ...);
+ * events.publish(new EventBody.Annotation("deployed"));
  * events.stream(exchange);           // GET /wire
  * events.history(exchange);          // GET /wire/history
  * events.close();                    // ends all readers

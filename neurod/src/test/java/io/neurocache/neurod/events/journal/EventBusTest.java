@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(30)
 class EventBusTest {
@@ -39,12 +40,16 @@ class EventBusTest {
     private static final Pattern ID = Pattern.compile("\nid: ([0-9]+)\n");
     private static final Pattern SEQ = Pattern.compile("\\{\"seq\":([0-9]+),");
 
+    private static final EventBody LEADER = new EventBody.Leader(2, 7, 0);
+    private static final EventBody VOTE = new EventBody.Vote(1, 2, 7, true, false);
+
     private static EventLoop loop;
 
     @TempDir Path directory;
 
     private final AtomicLong nanos = new AtomicLong(1);
     private final AtomicInteger applied = new AtomicInteger();
+    private final List<EventBody> restored = new ArrayList<>();
     private EventBus eventBus;
 
     /** Counts applied events. */
@@ -55,11 +60,13 @@ class EventBusTest {
         }
 
         @Override
-        public void restore(String json) {}
+        public void restore(Event event) {
+            restored.add(event.body());
+        }
 
         @Override
-        public String snapshot(long oldest, long newest) {
-            return "\"oldest\":" + oldest + ",\"newest\":" + newest;
+        public EventBody.Snapshot snapshot(long oldest, long newest) {
+            return new EventBody.Snapshot(1, "", oldest, newest, 0, 0, List.of(), List.of());
         }
     }
 
@@ -108,7 +115,7 @@ class EventBusTest {
     private void publish(int count) {
         int already = applied.get();
         for (int i = 0; i < count; i++) {
-            eventBus.publish("alert", "\"text\":\"" + (already + i) + "\"");
+            eventBus.publish(new EventBody.Annotation("" + (already + i)));
             if (i % 500 == 499) {
                 awaitApplied(already + i + 1);
             }
@@ -147,7 +154,7 @@ class EventBusTest {
     void aNewStreamStartsWithASnapshot() {
         publish(3);
         FakeExchange reader = stream("").awaitText("event: snapshot");
-        eventBus.publish("leader", "\"id\":2");
+        eventBus.publish(LEADER);
         reader.awaitText("event: leader");
 
         long newest = FIRST + 3;
@@ -159,15 +166,17 @@ class EventBusTest {
                         + newest
                         + "\ndata: {\"t\":"
                         + NOW
-                        + ",\"node\":1,\"oldest\":"
+                        + ",\"node\":1,\"v\":1,\"version\":\"\",\"oldest\":"
                         + FIRST
                         + ",\"newest\":"
                         + newest
-                        + "}\n\nevent: leader\nid: "
+                        + ",\"leader\":0,\"term\":0,\"nodes\":[],\"origins\":[]}\n\n"
+                        + "event: leader\n"
+                        + "id: "
                         + (newest + 1)
                         + "\ndata: {\"t\":"
                         + NOW
-                        + ",\"node\":1,\"id\":2}\n\n",
+                        + ",\"node\":1,\"id\":2,\"term\":7}\n\n",
                 reader.body());
     }
 
@@ -191,7 +200,7 @@ class EventBusTest {
     void resumesAfterTheNewestEvent() {
         publish(1);
         FakeExchange reader = stream("?after=" + (FIRST + 1));
-        eventBus.publish("vote", "\"term\":1");
+        eventBus.publish(VOTE);
         reader.awaitText("event: vote");
         assertEquals(List.of(FIRST + 2), ids(reader));
     }
@@ -221,10 +230,10 @@ class EventBusTest {
         publish(1);
         FakeExchange types = stream("?types=leader,vote&after=" + (FIRST + 1));
         FakeExchange node = stream("?node=2&after=" + (FIRST + 1));
-        eventBus.publish("leader", "\"id\":1");
-        eventBus.tryPublish(new Event("commit", NOW, 2, 77, "\"index\":1"));
-        eventBus.tryPublish(new Event("vote", NOW, 3, 78, "\"term\":1"));
-        eventBus.tryPublish(new Event("leader", NOW, 2, 79, "\"id\":1"));
+        eventBus.publish(LEADER);
+        eventBus.tryPublish(new Event(NOW, 2, 77, new EventBody.Commit(1, 1, 1, "leader")));
+        eventBus.tryPublish(new Event(NOW, 3, 78, VOTE));
+        eventBus.tryPublish(new Event(NOW, 2, 79, LEADER));
         types.awaitText("\"src\":79");
         node.awaitText("\"src\":79");
 
@@ -266,7 +275,7 @@ class EventBusTest {
         FakeExchange fast = stream("").awaitText("event: snapshot");
         slow.stopReading();
         for (int i = 0; i < 3_000; i++) {
-            eventBus.publish("alert", "\"text\":\"" + "x".repeat(100) + i + "\"");
+            eventBus.publish(new EventBody.Annotation("x".repeat(100) + i));
             if (i % 500 == 499) {
                 fast.awaitText("x" + i + "\"");
             }
@@ -289,18 +298,18 @@ class EventBusTest {
         FakeExchange slow = stream("").awaitText("event: snapshot");
         FakeExchange fast = stream("").awaitText("event: snapshot");
         slow.stopReading();
-        eventBus.publish("alert", "\"text\":\"received before the gap\"");
+        eventBus.publish(new EventBody.Annotation("received before the gap"));
         slow.awaitText("received before the gap");
         fast.awaitText("received before the gap");
         long last = ids(slow).getLast();
         for (int i = 0; i < 60; i++) {
-            eventBus.publish("alert", "\"text\":\"" + "x".repeat(300) + i + "\"");
+            eventBus.publish(new EventBody.Annotation("x".repeat(300) + i));
             fast.awaitText("x" + i + "\"");
         }
         slow.resumeReading();
         slow.awaitText("event: gap");
         slow.await(() -> slow.body().lastIndexOf("event: snapshot") > 100, "a second snapshot");
-        eventBus.publish("leader", "\"id\":2");
+        eventBus.publish(LEADER);
         slow.awaitText("event: leader");
 
         List<Long> ids = ids(slow);
@@ -340,11 +349,11 @@ class EventBusTest {
     void sendsACommentOnAQuietStream() {
         FakeExchange reader = stream("").awaitText("event: snapshot");
         nanos.addAndGet(14_000_000_000L);
-        eventBus.publish("leader", "\"id\":2");
+        eventBus.publish(LEADER);
         reader.awaitText("event: leader");
         assertFalse(reader.body().contains("\n:\n"));
         nanos.addAndGet(14_000_000_000L);
-        eventBus.publish("vote", "\"id\":2");
+        eventBus.publish(VOTE);
         reader.awaitText("event: vote");
         assertFalse(reader.body().contains("\n:\n"));
         nanos.addAndGet(15_000_000_000L);
@@ -399,7 +408,7 @@ class EventBusTest {
         open(new JournalLimits(4 << 10, 10));
         FakeExchange reader = stream("").awaitText("event: snapshot");
         for (int i = 0; i < 40; i++) {
-            eventBus.publish("alert", "\"text\":\"" + "x".repeat(300) + i + "\"");
+            eventBus.publish(new EventBody.Annotation("x".repeat(300) + i));
             reader.awaitText("x" + i + "\"");
         }
         long newest = ids(reader).getLast();
@@ -415,7 +424,7 @@ class EventBusTest {
         eventBus.close();
         open(new JournalLimits(4 << 10, 64));
         for (int i = 0; i < 5; i++) {
-            eventBus.publish("vote", "\"term\":" + i);
+            eventBus.publish(VOTE);
             publish(150);
         }
         awaitApplied(5 * 151);
@@ -473,10 +482,10 @@ class EventBusTest {
         eventBus =
                 EventBus.open(
                         directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
-        eventBus.start(_ -> batches.add(eventBus.ownEventsAfter(2, after.get(), 170)), _ -> {});
+        eventBus.start(_ -> batches.add(eventBus.ownEventsAfter(2, after.get(), 180)), _ -> {});
         for (int i = 0; i < 6; i++) {
-            eventBus.tryPublish(new Event("vote", NOW, 2, 70 + i, ""));
-            eventBus.publish("alert", "\"text\":\"" + i + "\"");
+            eventBus.tryPublish(new Event(NOW, 2, 70 + i, VOTE));
+            eventBus.publish(new EventBody.Annotation("" + i));
         }
         long newest = FIRST + 12;
         exchange("")
@@ -509,6 +518,27 @@ class EventBusTest {
         assertEquals(new EventBus.EventBatch(newest, List.of()), batches.getLast());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ",nonsense",
+                ",\"nodes\":[1,\"a\",{\"id\":2,\"slab\":{\"occ\":7}}]",
+                ",\"nodes\":{}",
+                ""
+            })
+    void ignoresAMalformedLineOfAnEarlierProcess(String fields) throws IOException {
+        eventBus.close();
+        String snapshot =
+                "{\"seq\":" + FIRST + ",\"type\":\"snapshot\",\"t\":1,\"node\":1" + fields + "}";
+        Files.write(
+                directory.resolve(FIRST + ".ndjson"),
+                List.of(snapshot, new Event(NOW, 1, 0, LEADER).line(FIRST + 1)));
+
+        open(JournalLimits.DEFAULT);
+
+        assertEquals(List.of(LEADER), restored);
+    }
+
     // ---- Shutdown.
 
     @Test
@@ -527,7 +557,7 @@ class EventBusTest {
         eventBus.endReaders();
         reader.awaitEnd();
         assertEquals(503, stream("").awaitEnd().status());
-        eventBus.publish("leader", "\"id\":2");
+        eventBus.publish(LEADER);
         awaitApplied(2);
         eventBus.close();
         open(JournalLimits.DEFAULT);
@@ -541,20 +571,20 @@ class EventBusTest {
         JournalLimits limits = new JournalLimits(4 << 10, 4);
         eventBus = EventBus.open(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
         eventBus.start(_ -> {}, lost::addAll);
-        eventBus.publish("alert", "\"text\":\"" + "x".repeat(4 << 10) + "\"");
+        eventBus.publish(new EventBody.Annotation("x".repeat(4 << 10)));
         awaitApplied(1);
         // The next event needs a new segment, but a file is in the place of the directory.
         deleteAll();
         Files.createFile(directory);
         for (int i = 0; i < 3; i++) {
-            eventBus.tryPublish(new Event("vote", NOW, 2, 70 + i, "\"term\":1"));
+            eventBus.tryPublish(new Event(NOW, 2, 70 + i, VOTE));
         }
-        eventBus.publish("alert", "\"text\":\"lost\"");
+        eventBus.publish(new EventBody.Annotation("lost"));
         exchange("").await(() -> lost.size() == 3 && eventBus.dropped() == 1, "lost");
         assertEquals(List.of(70L, 71L, 72L), lost.stream().map(Event::source).toList());
         Files.delete(directory);
         int before = applied.get();
-        eventBus.tryPublish(new Event("vote", NOW, 2, 73, "\"term\":1"));
+        eventBus.tryPublish(new Event(NOW, 2, 73, VOTE));
         exchange("").await(() -> applied.get() > before, "written again");
         assertTrue(
                 history("?from=" + (FIRST + 2)).contains("\"src\":73"),
@@ -578,7 +608,7 @@ class EventBusTest {
                 EventBus.open(
                         directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
         for (int i = 0; i < 4_096 + 5; i++) {
-            eventBus.publish("alert", "");
+            eventBus.publish(VOTE);
         }
         assertEquals(5, eventBus.dropped());
     }

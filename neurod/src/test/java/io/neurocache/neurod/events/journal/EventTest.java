@@ -10,33 +10,56 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventTest {
+    private static final EventBody LEADER = new EventBody.Leader(3, 5, 0);
+
     @Test
     void aLineHasTheIdAndTypeBeforeTheOtherFields() {
-        Event event = new Event("leader", 7, 2, 0, "\"id\":3");
-        assertEquals("{\"t\":7,\"node\":2,\"id\":3}", event.data());
+        Event event = new Event(7, 2, 0, LEADER);
+
+        assertEquals("{\"t\":7,\"node\":2,\"id\":3,\"term\":5}", event.data());
         assertEquals(
-                "{\"seq\":42,\"type\":\"leader\",\"t\":7,\"node\":2,\"id\":3}", event.line(42));
+                "{\"seq\":42,\"type\":\"leader\",\"t\":7,\"node\":2,\"id\":3,\"term\":5}",
+                event.line(42));
     }
 
     @Test
     void anEventOfAnotherNodeHasItsOriginalId() {
-        assertEquals("{\"t\":7,\"node\":2,\"src\":41}", new Event("leader", 7, 2, 41, "").data());
+        assertEquals(
+                "{\"t\":7,\"node\":2,\"src\":41,\"id\":3,\"term\":5}",
+                new Event(7, 2, 41, LEADER).data());
     }
 
     @Test
     void keepsTheIdOfAnotherNodesLine() throws IOException {
-        Event event = new Event("alert", 7, 2, 0, "\"text\":\"a, \\\"b\\\"\",\"hint\":\"\"");
-        assertEquals(new Event("alert", 7, 2, 42, event.members()), Event.of(event.line(42)));
-        assertEquals(new Event("x", 7, 2, 42, ""), Event.of(new Event("x", 7, 2, 0, "").line(42)));
+        Event event = new Event(7, 2, 0, new EventBody.Annotation("a, \"b\""));
+
+        assertEquals(new Event(7, 2, 42, event.body()), Event.ofPeer(2, event.line(42)));
+    }
+
+    @Test
+    void lineBreaksAndUnknownFieldsOfAnotherNodeDoNotReachTheJournal() throws IOException {
+        String line =
+                "{\"seq\":42,\"type\":\"leader\",\"t\":7,\"node\":2,\"id\":\n"
+                    + "3,\"a\":[],\"term\":\r"
+                    + "5}";
+
+        assertEquals(new Event(7, 2, 42, LEADER).line(9), Event.ofPeer(2, line).line(9));
+    }
+
+    @Test
+    void anUnpairedSurrogateIsReplaced() throws IOException {
+        String line = new Event(7, 2, 0, new EventBody.Annotation("a\ud800\"")).line(42);
+
+        assertEquals(new EventBody.Annotation("a?\""), Event.ofPeer(2, line).body());
     }
 
     @Test
     void parsesALineAsItWasWritten() throws IOException {
-        Event event = new Event("alert", 7, 12, 0, "\"text\":\",\\\"node\\\":3\"");
+        Event event = new Event(7, 12, 0, new EventBody.Annotation(",\"node\":3"));
         byte[] bytes = event.line(42).getBytes(UTF_8);
         Line line = Line.parse(bytes, 0, bytes.length);
         assertEquals(42, line.id());
-        assertEquals("alert", line.type());
+        assertEquals("annotation", line.type());
         assertEquals(12, line.node());
         assertEquals(event.data(), line.data());
     }
@@ -59,7 +82,7 @@ class EventTest {
                 "{\"type\":\"x\",\"seq\":1,\"t\":1,\"node\":1}",
             })
     void rejectsAMalformedLine(String line) {
-        assertThrows(IOException.class, () -> Event.of(line));
+        assertThrows(IOException.class, () -> Event.ofPeer(1, line));
     }
 
     @ParameterizedTest
@@ -70,22 +93,20 @@ class EventTest {
                 "{\"seq\":-1,\"type\":\"x\",\"t\":1,\"node\":1}",
                 "{\"seq\":1,\"type\":\"\",\"t\":1,\"node\":1}",
                 // Forwarded from a third node.
-                "{\"seq\":1,\"type\":\"x\",\"t\":1,\"node\":3,\"src\":9}",
-                // Line breaks, which would split a line of the journal or of a stream.
-                "{\"seq\":1,\"type\":\"x\",\"t\":1,\"node\":1,\"a\":\n1}",
-                "{\"seq\":1,\"type\":\"x\",\"t\":1,\"node\":1,\"a\":\r1}",
+                "{\"seq\":1,\"type\":\"x\",\"t\":1,\"node\":1,\"src\":9}",
+                "{\"seq\":1,\"type\":\"x\",\"t\":1,\"node\":3}",
                 // The node id is inside a string.
                 "{\"seq\":1,\"type\":\"x\",\"t\":1,\"a\":\",\"node\":1}",
             })
     void rejectsAnInvalidEventOfAnotherNode(String line) {
-        assertThrows(IOException.class, () -> Event.of(line));
+        assertThrows(IOException.class, () -> Event.ofPeer(1, line));
     }
 
     @Test
     void rejectsInvalidArguments() {
-        assertThrows(IllegalArgumentException.class, () -> new Event("", 1, 1, 0, ""));
-        assertThrows(IllegalArgumentException.class, () -> new Event("x", 1, 0, 0, ""));
-        assertThrows(IllegalArgumentException.class, () -> new Event("x", 1, 1, -1, ""));
+
+        assertThrows(IllegalArgumentException.class, () -> new Event(1, 0, 0, LEADER));
+        assertThrows(IllegalArgumentException.class, () -> new Event(1, 1, -1, LEADER));
     }
 
     @Test

@@ -15,6 +15,9 @@ import net.jqwik.api.Property;
 
 /** Compares the journal with a list, using readers that start at random positions. */
 class JournalProperties {
+    private static final Event SNAPSHOT =
+            new Event(5, 1, 0, new EventBody.Snapshot(1, "", 0, 0, 0, 0, List.of(), List.of()));
+
     private static final int STEPS = 250;
     private static final JournalLimits TINY = new JournalLimits(4 << 10, 3);
 
@@ -65,8 +68,8 @@ class JournalProperties {
         private void append(int count) throws IOException {
             for (int i = 0; i < count; i++) {
                 String text = "x".repeat(random.nextInt(400));
-                Event event = new Event("alert", 5, 1, 0, "\"text\":\"" + text + "\"");
-                long id = journal.append(event, () -> new Event("snapshot", 5, 1, 0, ""));
+                Event event = new Event(5, 1, 0, new EventBody.Annotation(text));
+                long id = journal.append(event, () -> SNAPSHOT);
                 while (first + texts.size() < id) {
                     texts.add("");
                 }

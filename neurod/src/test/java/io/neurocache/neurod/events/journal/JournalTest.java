@@ -50,16 +50,17 @@ class JournalTest {
         journal = reopened();
     }
 
-    private static Event event(String members) {
-        return new Event("alert", NOW, 1, 0, members);
+    private static Event event(String text) {
+        return new Event(NOW, 1, 0, new EventBody.Annotation(text));
     }
 
     private static Event snapshot() {
-        return new Event("snapshot", NOW, 1, 0, "\"v\":1");
+        return new Event(
+                NOW, 1, 0, new EventBody.Snapshot(1, "", 0, 0, 0, 0, List.of(), List.of()));
     }
 
     private long append() throws IOException {
-        return journal.append(event("\"text\":\"" + "x".repeat(200) + "\""), JournalTest::snapshot);
+        return journal.append(event("x".repeat(200)), JournalTest::snapshot);
     }
 
     private void append(int count) throws IOException {
@@ -240,11 +241,11 @@ class JournalTest {
 
     @Test
     void readsALineLargerThanTheReadSize() throws IOException {
-        String text = "\"text\":\"" + "ä".repeat(20_000) + "\"";
+        String text = "ä".repeat(20_000);
         journal.append(event(text), JournalTest::snapshot);
         append(1);
         List<Line> lines = read(FIRST);
-        assertTrue(lines.get(1).data().endsWith(text + "}"), "incomplete line");
+        assertTrue(lines.get(1).data().endsWith(text + "\"}"), "incomplete line");
         assertEquals(range(FIRST, FIRST + 3), lines.stream().map(Line::id).toList());
     }
 
@@ -411,13 +412,13 @@ class JournalTest {
 
     @Test
     void keepsTextOfAnyScript() throws IOException {
-        journal.append(event("\"text\":\"größer €𝄞\""), JournalTest::snapshot);
+        journal.append(event("größer €𝄞"), JournalTest::snapshot);
         journal.flush();
         restart();
         Line line = read(FIRST + 1).getFirst();
         assertEquals("{\"t\":" + NOW + ",\"node\":1,\"text\":\"größer €𝄞\"}", line.data());
         assertEquals(1, line.node());
-        assertEquals("alert", line.type());
+        assertEquals("annotation", line.type());
         assertEquals(Files.size(files().getFirst()), sizeOf(read(FIRST)));
     }
 

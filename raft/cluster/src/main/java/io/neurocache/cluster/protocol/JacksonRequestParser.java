@@ -78,7 +78,7 @@ final class JacksonRequestParser {
                     if (type == null) {
                         throw fields.invalid("unknown \"op\"");
                     }
-                    yield JsonRecords.read(frame, type);
+                    yield JsonRecords.readBounded(frame, type);
                 }
             };
         } catch (InvalidKeyException e) {

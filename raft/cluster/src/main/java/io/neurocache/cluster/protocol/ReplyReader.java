@@ -1,11 +1,9 @@
 package io.neurocache.cluster.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.Fields;
-import io.neurocache.raft.wire.Json;
 import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
@@ -61,10 +59,8 @@ public final class ReplyReader {
         }
         for (var each : RECORDS) {
             if (fields.has(each.getKey())) {
-                // A page may have more tokens than a request.
-                try (JsonParser parser =
-                        Json.parser(frame.backing(), frame.offset(), frame.length())) {
-                    return JsonRecords.read(parser, each.getValue());
+                try {
+                    return JsonRecords.read(frame, each.getValue());
                 } catch (IOException | IllegalArgumentException e) {
                     throw fields.invalid("invalid reply: " + e.getMessage());
                 }

@@ -51,7 +51,7 @@ public final class Json {
      * @throws IOException if the bytes are not UTF-8 or do not start with an object. Jackson alone
      *     would also accept UTF-16, UTF-32 and overlong encodings
      */
-    public static JsonParser parser(byte[] bytes, int offset, int length) throws IOException {
+    static JsonParser parser(byte[] bytes, int offset, int length) throws IOException {
         int end = offset + length;
         int first = offset;
         while (first < end && isSpace(bytes[first])) {

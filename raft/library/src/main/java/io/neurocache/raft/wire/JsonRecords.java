@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -62,7 +61,6 @@ import org.jspecify.annotations.Nullable;
 public final class JsonRecords {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder()
-                    .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
                     .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
@@ -74,6 +72,7 @@ public final class JsonRecords {
                             new SimpleModule()
                                     .addSerializer(ByteString.class, new BytesWriter(As.UTF8))
                                     .addDeserializer(ByteString.class, new BytesReader(As.UTF8))
+                                    .addSerializer(String.class, new TextWriter())
                                     .addDeserializer(String.class, new TextReader())
                                     .setSerializerModifier(new OmitDefaults()))
                     .build();
@@ -122,7 +121,8 @@ public final class JsonRecords {
         sink.write(json, 1, json.length - 1);
     }
 
-    private static byte[] bytes(Object value) {
+    /** Returns a value as JSON in UTF-8. */
+    public static byte[] bytes(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
@@ -136,7 +136,7 @@ public final class JsonRecords {
      * @throws IllegalArgumentException if it is no valid record; the message is meant for the
      *     sender
      */
-    public static <T> T read(ByteString object, Class<T> type) {
+    public static <T> T readBounded(ByteString object, Class<T> type) {
         try (JsonParser parser = Json.strictParser(object)) {
             return read(parser, type);
         } catch (StreamConstraintsException e) {
@@ -148,12 +148,28 @@ public final class JsonRecords {
     }
 
     /**
+     * Reads an object from a trusted source, of at most the size of a frame.
+     *
+     * @throws IllegalArgumentException if it is no valid record
+     * @throws IOException if it is not a single JSON object
+     */
+    public static <T> T read(ByteString object, Class<T> type) throws IOException {
+        try (JsonParser parser = Json.parser(object.backing(), object.offset(), object.length())) {
+            T value = read(parser, type);
+            if (parser.nextToken() != null) {
+                throw new IOException("data after the object");
+            }
+            return value;
+        }
+    }
+
+    /**
      * Reads the value at the parser's position.
      *
      * @throws IllegalArgumentException if it is no valid record; the message names no Java class
      * @throws IOException if it is not JSON, or cannot be read
      */
-    public static <T> T read(JsonParser parser, Class<T> type) throws IOException {
+    static <T> T read(JsonParser parser, Class<T> type) throws IOException {
         return read(parser, MAPPER.readerFor(type));
     }
 
@@ -209,7 +225,8 @@ public final class JsonRecords {
         if (type == null) {
             return " is invalid";
         } else if (type.isEnum()) {
-            return " must be one of " + MAPPER.valueToTree(type.getEnumConstants());
+            return " must be one of "
+                    + new String(bytes(type.getEnumConstants()), StandardCharsets.UTF_8);
         } else if (type == boolean.class || type == Boolean.class) {
             return " must be true or false";
         } else if (type.isPrimitive() || Number.class.isAssignableFrom(type)) {
@@ -294,6 +311,16 @@ public final class JsonRecords {
         }
     }
 
+    /** Writes UTF-8 without escapes, and a question mark for an unpaired surrogate. */
+    private static final class TextWriter extends JsonSerializer<String> {
+        @Override
+        public void serialize(String text, JsonGenerator out, SerializerProvider provider)
+                throws IOException {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            out.writeUTF8String(bytes, 0, bytes.length);
+        }
+    }
+
     /** Rejects strings that have no encoding in UTF-8. */
     private static final class TextReader extends JsonDeserializer<String> {
         @Override
@@ -372,7 +399,7 @@ public final class JsonRecords {
         public void serialize(ByteString bytes, JsonGenerator out, SerializerProvider provider)
                 throws IOException {
             switch (encoding) {
-                case UTF8 -> out.writeString(new String(bytes.array(), StandardCharsets.UTF_8));
+                case UTF8 -> out.writeUTF8String(bytes.backing(), bytes.offset(), bytes.length());
                 case HEX -> out.writeString(HexFormat.of().formatHex(bytes.array()));
                 case BASE64 -> out.writeBinary(bytes.backing(), bytes.offset(), bytes.length());
             }

@@ -115,7 +115,8 @@ public final class PeerReader {
                 }
                 if (name.equals("configuration") && token == JsonToken.START_OBJECT) {
                     configuration =
-                            JsonRecords.read(object(parser, bytes, offset), Configuration.class);
+                            JsonRecords.readBounded(
+                                    object(parser, bytes, offset), Configuration.class);
                 } else if (name.equals("request") && token == JsonToken.START_OBJECT) {
                     request = object(parser, bytes, offset);
                 } else if (name.equals("reply") && token == JsonToken.START_OBJECT) {

@@ -1,0 +1,224 @@
+package io.neurocache.neurod.events.journal;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.base.Check;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neurod.json.Measured;
+import io.neurocache.raft.wire.Default;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an event reports: its type, and its fields besides time and node. The records are the JSON
+ * format; docs/reference/events.md explains each field. Immutable, as long as nothing modifies
+ * their lists, arrays and trees.
+ */
+public sealed interface EventBody {
+    /** Returns the name of the type. */
+    default String type() {
+        return typeOf(getClass());
+    }
+
+    /** Returns the name of the type that a record has. */
+    static String typeOf(Class<?> record) {
+        return record.getAnnotation(JsonTypeName.class).value();
+    }
+
+    /** The node requests votes or pre-votes. */
+    @JsonTypeName("election")
+    record Election(long term, boolean pre, String reason) implements EventBody {}
+
+    /** The node has replied to a candidate. */
+    @JsonTypeName("vote")
+    record Vote(int from, int to, long term, boolean granted, boolean pre) implements EventBody {}
+
+    /** The node knows a new leader, or none if the id is 0. */
+    @JsonTypeName("leader")
+    record Leader(int id, long term, @JsonProperty("election_ms") @Default long electionMillis)
+            implements EventBody {}
+
+    /** What the leader has sent to a follower since the last such event. */
+    @JsonTypeName("append")
+    record Append(int from, int to, long n, long entries, long bytes, long match)
+            implements EventBody {}
+
+    /** The progress and the role of the node. */
+    @JsonTypeName("commit")
+    record Commit(long index, long applied, long term, String role) implements EventBody {}
+
+    /** The transfer of a Raft snapshot begins or ends. */
+    @JsonTypeName("snap")
+    record SnapshotTransfer(int from, int to, long bytes, String phase) implements EventBody {}
+
+    /** A member was added, promoted or removed. */
+    @JsonTypeName("member")
+    record Member(String op, int id, String addr) implements EventBody {}
+
+    /** The node receives messages from another one. */
+    @JsonTypeName("node-up")
+    record NodeUp(int id, String addr, String version) implements EventBody {}
+
+    /** The node no longer receives messages from another one. */
+    @JsonTypeName("node-down")
+    record NodeDown(int id, String reason) implements EventBody {}
+
+    /** A summary of recent hits. */
+    @JsonTypeName("hit")
+    record Hits(
+            long count,
+            long bytes,
+            List<KeyCount> top,
+            @JsonProperty("p99_ms") @Measured double p99Millis)
+            implements EventBody {}
+
+    /** A summary of recent misses. */
+    @JsonTypeName("miss")
+    record Misses(
+            long count,
+            long bytes,
+            List<KeyCount> top,
+            @JsonProperty("p99_ms") @Measured double p99Millis)
+            implements EventBody {}
+
+    /** A key and its number of requests. */
+    record KeyCount(String key, int count) {}
+
+    /** An object was stored. */
+    @JsonTypeName("fill")
+    record Fill(
+            String key, String from, long bytes, @Measured double ms, @Default int peer, int sample)
+            implements EventBody {}
+
+    /** An object was evicted. */
+    @JsonTypeName("evict")
+    record Evict(String key, long bytes, String policy, int sample) implements EventBody {}
+
+    /** The node has applied a purge. */
+    @JsonTypeName("purge")
+    record Purged(String scope, List<String> names, boolean soft, int count, long index, int by)
+            implements EventBody {}
+
+    /** A prefetch has started. */
+    @JsonTypeName("prefetch")
+    record PrefetchStarted(String key, @Measured double score, String reason, int sample)
+            implements EventBody {}
+
+    /** It is known whether a prefetch was useful. */
+    @JsonTypeName("prefetch")
+    record PrefetchEnded(
+            String key,
+            boolean used,
+            boolean late,
+            @JsonProperty("lead_ms") @Measured double leadMillis,
+            int sample)
+            implements EventBody {}
+
+    /** Another prediction model is active, or none if the id is empty. */
+    @JsonTypeName("model")
+    record Model(
+            String id,
+            @Measured double precision,
+            @JsonProperty("latency_us") @Measured double latencyMicros)
+            implements EventBody {}
+
+    /** Another eviction policy is active. */
+    @JsonTypeName("policy")
+    record Policy(String name, String action, @Measured double reward, boolean fallback)
+            implements EventBody {}
+
+    /** A problem has started, changed or ended. */
+    @JsonTypeName("alert")
+    record Alert(
+            String id,
+            String severity,
+            String subject,
+            long since,
+            long count,
+            String message,
+            String hint,
+            String state)
+            implements EventBody {}
+
+    /** A note of an operator. */
+    @JsonTypeName("annotation")
+    record Annotation(String text) implements EventBody {}
+
+    /** The configuration was reloaded, or could not be. */
+    @JsonTypeName("reload")
+    record Reload(boolean ok, String changed, String error) implements EventBody {}
+
+    /** A range of the slab map, from the cell {@code base} on. */
+    @JsonTypeName("slab")
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record SlabRange(int cells, int base, int[] occ, int[] cls) implements EventBody {
+        private static final int MAX_CELLS = 4_096;
+
+        public SlabRange {
+            Check.argument(cells >= 1 && cells <= MAX_CELLS, "invalid number of cells", cells);
+            Check.argument(base >= 0 && base <= cells - occ.length, "invalid range", base);
+            Check.argument(occ.length == cls.length, "each cell needs a size class");
+        }
+    }
+
+    /** The content of /metrics.json. */
+    @JsonTypeName("stats")
+    record Stats(ObjectNode stats) implements EventBody {}
+
+    /** Events were deleted before a reader got them. Not in the journal. */
+    @JsonTypeName("gap")
+    record Gap(long from, long to, long dropped) implements EventBody {}
+
+    /** A reader cannot resume at its position. Not in the journal. */
+    @JsonTypeName("reset")
+    record Reset(String reason) implements EventBody {}
+
+    /** The state of the cluster after all events so far. */
+    @JsonTypeName("snapshot")
+    record Snapshot(
+            int v,
+            String version,
+            long oldest,
+            long newest,
+            int leader,
+            long term,
+            List<NodeState> nodes,
+            List<RouteOrigins> origins)
+            implements EventBody {}
+
+    /** A node in a snapshot. */
+    record NodeState(
+            int id,
+            String raft,
+            String edge,
+            Reply.MemberKind kind,
+            @JsonProperty("election_ms") @Default long electionMillis,
+            @JsonSetter(nulls = Nulls.SET) @Nullable Boolean up,
+            String version,
+            String role,
+            long term,
+            int leader,
+            long commit,
+            long applied,
+            long last,
+            List<Integer> misses,
+            String model,
+            String action,
+            SlabCells slab,
+            @JsonSetter(nulls = Nulls.SET) @Nullable ObjectNode stats) {}
+
+    /** The whole slab map of a node. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record SlabCells(int cells, int[] occ, int[] cls) {
+        public SlabCells {
+            Check.argument(
+                    occ.length == cells && cls.length == cells, "wrong number of cells", cells);
+        }
+    }
+
+    /** A route in a snapshot. */
+    record RouteOrigins(String pattern, String host, List<String> origins) {}
+}
