@@ -110,4 +110,52 @@ public sealed interface Effect {
 
     /** The active configuration has changed. */
     record ConfigurationChanged(long index, Configuration configuration) implements Effect {}
+
+    /** The reason why a proposal, read or request was rejected. It will have no effect. */
+    enum Rejection {
+        /** Another server is the leader. The effect names it. */
+        NOT_LEADER,
+        /** No leader is known. */
+        NO_LEADER,
+        /**
+         * Too many bytes are uncommitted, or too many reads are pending. The caller can retry
+         * later.
+         */
+        OVERLOADED,
+        /**
+         * Leadership is changing: a transfer is in progress, or a new leader does not know yet
+         * which members respond. The caller can retry at once.
+         */
+        TRANSFERRING,
+        /** Another membership change is in progress. */
+        CHANGE_IN_PROGRESS,
+        /** A learner that is to become a voter lags too far behind. The caller can retry later. */
+        NOT_CAUGHT_UP,
+        /**
+         * No majority of the new voters responds, so the change could not be committed and would
+         * end all writes.
+         */
+        NO_MAJORITY,
+        /**
+         * The requested configuration is joint, is already active, has no voter, or gives a vote to
+         * a server that is not a learner yet.
+         */
+        INVALID_TARGET
+    }
+
+    /** The reason why a leader stepped down. */
+    enum StepDownCause {
+        /** It saw a higher term. */
+        HIGHER_TERM,
+        /** No majority replied for an election timeout. */
+        NO_QUORUM,
+        /** The committed configuration does not include it as a voter. */
+        REMOVED,
+        /** Its log writes are stalled. */
+        STORAGE_STALLED,
+        /** The disk of its state machine is full. */
+        APPLYING_STALLED,
+        /** Its data is an older copy, as after a running virtual machine was restored. */
+        ROLLED_BACK
+    }
 }

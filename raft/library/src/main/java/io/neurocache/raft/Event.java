@@ -1,5 +1,6 @@
 package io.neurocache.raft;
 
+import io.neurocache.raft.HardState.Checkpoint;
 import java.util.List;
 
 /**
@@ -120,4 +121,23 @@ public sealed interface Event {
      * The result of {@link Effect.Restore}: the state machine has been loaded from the snapshot.
      */
     record SnapshotRestored(SnapshotMeta snapshot) implements Event {}
+
+    /**
+     * What a server tells another one about both their logs, when they connect and every second.
+     *
+     * @param term the sender's current term
+     * @param lastLogIndex the last entry on its disk
+     * @param lastLogTerm the term of that entry
+     * @param commitIndex the last of these entries that it knows to be committed
+     * @param receiverDirectoryId the receiver's data directory as the sender remembers it; 0 if it
+     *     does not
+     * @param receiverIndex the receiver once had committed entries up to here in that directory
+     */
+    record LogReport(
+            long term,
+            long lastLogIndex,
+            long lastLogTerm,
+            long commitIndex,
+            long receiverDirectoryId,
+            long receiverIndex) {}
 }

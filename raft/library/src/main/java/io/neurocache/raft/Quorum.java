@@ -1,7 +1,9 @@
 package io.neurocache.raft;
 
 import java.util.Collection;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -95,5 +97,31 @@ final class Quorum {
             sorted[at] = value;
         }
         return sorted[ids.length / 2];
+    }
+
+    /**
+     * The votes in one election. Only the first vote of each server counts.
+     *
+     * <p>Confined to the thread that drives the core.
+     */
+    static final class Votes {
+        private final Set<Integer> granted = new TreeSet<>();
+        private final Set<Integer> rejected = new TreeSet<>();
+
+        void count(int from, boolean voteGranted) {
+            if (granted.contains(from) || rejected.contains(from)) {
+                return;
+            }
+            (voteGranted ? granted : rejected).add(from);
+        }
+
+        /**
+         * Returns the result so far.
+         *
+         * @param needsAll whether a candidate needs all votes instead of majorities
+         */
+        Quorum.Outcome outcome(Quorum quorum, boolean needsAll) {
+            return quorum.outcome(granted, rejected, needsAll);
+        }
     }
 }

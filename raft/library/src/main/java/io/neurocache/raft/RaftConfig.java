@@ -1,5 +1,7 @@
 package io.neurocache.raft;
 
+import io.neurocache.raft.Effect.Rejection;
+
 /**
  * The limits and timeouts of the core.
  *

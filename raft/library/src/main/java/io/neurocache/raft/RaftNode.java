@@ -1,6 +1,9 @@
 package io.neurocache.raft;
 
 import io.neurocache.base.Check;
+import io.neurocache.raft.Effect.Rejection;
+import io.neurocache.raft.Effect.StepDownCause;
+import io.neurocache.raft.Event.LogReport;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

@@ -1,5 +1,7 @@
 package io.neurocache.raft;
 
+import io.neurocache.raft.Effect.Rejection;
+import io.neurocache.raft.Leader.HeartbeatRounds;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

@@ -1,5 +1,6 @@
 package io.neurocache.raft;
 
+import io.neurocache.raft.Progress.Inflights;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

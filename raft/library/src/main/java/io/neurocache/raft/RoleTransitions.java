@@ -1,6 +1,10 @@
 package io.neurocache.raft;
 
 import io.neurocache.base.Check;
+import io.neurocache.raft.Effect.StepDownCause;
+import io.neurocache.raft.Quorum.Votes;
+import io.neurocache.raft.Role.Candidate;
+import io.neurocache.raft.Role.PreCandidate;
 
 /**
  * The current role of a server, its transitions and its elections (§5.2). {@link RaftNode} has the

@@ -1,5 +1,8 @@
 package io.neurocache.raft;
 
+import io.neurocache.raft.Effect.StepDownCause;
+import io.neurocache.raft.Event.LogReport;
+import io.neurocache.raft.HardState.Checkpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.neurocache.raft;
 
 import io.neurocache.base.Check;
+import io.neurocache.raft.HardState.Checkpoint;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

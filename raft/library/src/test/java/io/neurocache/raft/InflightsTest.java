@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.InvariantViolation;
+import io.neurocache.raft.Progress.Inflights;
 import org.junit.jupiter.api.Test;
 
 class InflightsTest {

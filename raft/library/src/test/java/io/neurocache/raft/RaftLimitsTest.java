@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.InvariantViolation;
+import io.neurocache.raft.Effect.Rejection;
+import io.neurocache.raft.Effect.StepDownCause;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.raft.Effect.Rejection;
+import io.neurocache.raft.Effect.StepDownCause;
+import io.neurocache.raft.Role.PreCandidate;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -5,6 +5,7 @@ import static io.neurocache.raft.Driver.sent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.raft.Effect.Rejection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

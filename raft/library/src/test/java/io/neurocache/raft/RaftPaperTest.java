@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.raft.Effect.StepDownCause;
+import io.neurocache.raft.Role.Candidate;
+import io.neurocache.raft.Role.PreCandidate;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

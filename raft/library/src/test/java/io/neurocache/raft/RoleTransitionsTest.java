@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.base.InvariantViolation;
+import io.neurocache.raft.Role.Candidate;
+import io.neurocache.raft.Role.PreCandidate;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;

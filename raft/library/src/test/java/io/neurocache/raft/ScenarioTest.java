@@ -2,6 +2,7 @@ package io.neurocache.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.raft.Effect.StepDownCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

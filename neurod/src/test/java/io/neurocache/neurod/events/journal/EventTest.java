@@ -40,8 +40,8 @@ class EventTest {
     void lineBreaksAndUnknownFieldsOfAnotherNodeDoNotReachTheJournal() throws IOException {
         String line =
                 "{\"seq\":42,\"type\":\"leader\",\"t\":7,\"node\":2,\"id\":\n"
-                    + "3,\"a\":[],\"term\":\r"
-                    + "5}";
+                        + "3,\"a\":[],\"term\":\r"
+                        + "5}";
 
         assertEquals(new Event(7, 2, 42, LEADER).line(9), Event.ofPeer(2, line).line(9));
     }

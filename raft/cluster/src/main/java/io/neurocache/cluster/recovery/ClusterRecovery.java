@@ -13,7 +13,7 @@ import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.SnapshotException;
-import io.neurocache.raft.store.SnapshotOutput;
+import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import io.neurocache.raft.store.StorageConfig;
 import io.neurocache.raft.store.StorageListener;
 import io.neurocache.raft.store.StorageStatus;

@@ -8,8 +8,8 @@ import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.DamagedStateException;
-import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageStatus;
+import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
@@ -49,22 +49,18 @@ public final class Driver {
      */
     Driver(
             RaftServerConfig config,
-            EventLoop loop,
-            LongSupplier nanoClock,
-            RaftStorage storage,
-            RaftNode node,
-            StateMachine machine,
+            PeerLink.Network network,
+            Replica.Core core,
             Peers peers,
             Snapshots snapshots,
             Function<Driver, RaftListener> application) {
-        this.loop = loop;
-        this.nanoClock = nanoClock;
-        this.node = node;
-        this.directoryId = storage.directoryId();
+        this.loop = network.loop();
+        this.nanoClock = network.nanoClock();
+        this.node = core.node();
+        this.directoryId = core.storage().directoryId();
         this.peers = peers;
         this.snapshots = snapshots;
-        this.replica =
-                new Replica(config, this, nanoClock, storage, node, machine, peers, snapshots);
+        this.replica = new Replica(config, this, nanoClock, core, peers, snapshots);
         this.connections = new Connections(config, nanoClock, peers);
         this.listener = application.apply(this);
     }

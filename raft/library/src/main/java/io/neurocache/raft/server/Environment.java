@@ -14,6 +14,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.neurocache.raft.store.Disk;
 import java.util.concurrent.Executor;
@@ -85,5 +86,22 @@ public record Environment(
         IoHandlerFactory io =
                 Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new MultiThreadIoEventLoopGroup(1, new LoopThreads(name), io);
+    }
+
+    /** Names the event loop's thread without a number, as there is only one. */
+    static final class LoopThreads extends DefaultThreadFactory {
+        private final String name;
+
+        LoopThreads(String name) {
+            super(name);
+            this.name = name;
+        }
+
+        @Override
+        public Thread newThread(Runnable task) {
+            Thread thread = super.newThread(task);
+            thread.setName(name);
+            return thread;
+        }
     }
 }

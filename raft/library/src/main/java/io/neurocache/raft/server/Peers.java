@@ -1,19 +1,15 @@
 package io.neurocache.raft.server;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.EventLoop;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.transport.PeerLink;
-import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.PeerFrame;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +28,7 @@ final class Peers {
     static final String LOST_DISK = " lost its data and must not vote";
 
     private final RaftServerConfig config;
-    private final Bootstrap bootstrap;
-    private final EventLoop loop;
-    private final PortPipelines pipelines;
-    private final RandomGenerator random;
-    private final Environment environment;
+    private final PeerLink.Network network;
     private final PeerLink.Listener listener;
     private final RaftNode node;
     private final long directoryId;
@@ -52,20 +44,12 @@ final class Peers {
      */
     Peers(
             RaftServerConfig config,
-            Bootstrap bootstrap,
-            EventLoop loop,
-            PortPipelines pipelines,
-            RandomGenerator random,
-            Environment environment,
+            PeerLink.Network network,
             PeerLink.Listener listener,
             RaftNode node,
             long directoryId) {
         this.config = config;
-        this.bootstrap = bootstrap;
-        this.loop = loop;
-        this.pipelines = pipelines;
-        this.random = random;
-        this.environment = environment;
+        this.network = network;
         this.listener = listener;
         this.node = node;
         this.directoryId = directoryId;
@@ -121,16 +105,7 @@ final class Peers {
     }
 
     private PeerLink link(int id) {
-        return new PeerLink(
-                bootstrap,
-                loop,
-                pipelines,
-                random,
-                environment.resolver(),
-                environment.nanoClock(),
-                () -> hello(id),
-                this::rejectionOf,
-                listener);
+        return new PeerLink(network, () -> hello(id), this::rejectionOf, listener);
     }
 
     /** Returns the event that reports the sender to the core. */

@@ -10,7 +10,9 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.neurocache.base.Check;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Event;
+import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
@@ -21,14 +23,20 @@ import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.StorageListener;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.LoopBuffers;
+import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.JsonRecords;
+import io.neurocache.raft.wire.PeerFrame;
+import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,39 +152,22 @@ public final class RaftServer implements AutoCloseable {
                 config.cluster(),
                 config.initialMembers(),
                 node);
-        Peers peers =
-                new Peers(
-                        config,
-                        new Bootstrap().channelFactory(environment.sockets()),
-                        loop,
-                        pipelines,
-                        random,
-                        environment,
-                        new PeerDispatcher(this::driver),
-                        node,
-                        opened.directoryId());
-        Snapshots snapshots =
-                new Snapshots(
-                        config,
-                        node,
-                        machine,
-                        opened.snapshots(),
+        Bootstrap sockets = new Bootstrap().channelFactory(environment.sockets());
+        LongSupplier clock = environment.nanoClock();
+        var network =
+                new PeerLink.Network(
+                        sockets, loop, pipelines, random, environment.resolver(), clock);
+        PeerLink.Listener dispatcher = new PeerDispatcher(this::driver);
+        Peers peers = new Peers(config, network, dispatcher, node, opened.directoryId());
+        var core = new Replica.Core(node, opened, machine);
+        var executors =
+                new Snapshots.Executors(
                         this::onFiles,
                         this::onLoop,
-                        task -> onLoopAfter(RETRY_CHUNK_SECONDS, task),
-                        event -> driver().replica().completed(event),
-                        environment.nanoClock().getAsLong());
-        Driver assembled =
-                new Driver(
-                        config,
-                        loop,
-                        environment.nanoClock(),
-                        opened,
-                        node,
-                        machine,
-                        peers,
-                        snapshots,
-                        application);
+                        task -> onLoopAfter(RETRY_CHUNK_SECONDS, task));
+        Consumer<Event> finished = event -> driver().replica().completed(event);
+        Snapshots snapshots = new Snapshots(config, core, executors, finished, clock.getAsLong());
+        Driver assembled = new Driver(config, network, core, peers, snapshots, application);
         assembled.replica().connected(new Event.Connected(config.id(), opened.directoryId(), 0, 0));
         peers.setConfiguration(node.configuration());
         assembled.listener().membersChanged();
@@ -353,6 +344,50 @@ public final class RaftServer implements AutoCloseable {
             if (storage != null) {
                 storage.close();
             }
+        }
+    }
+
+    /**
+     * Dispatches the frames that peers send on connections made by this server, as {@link
+     * PortConnection} does for incoming connections. Event loop only.
+     */
+    static final class PeerDispatcher implements PeerLink.Listener {
+        private final Supplier<Driver> driver;
+
+        /** Creates a dispatcher for a driver that need not exist before the first frame. */
+        PeerDispatcher(Supplier<Driver> driver) {
+            this.driver = driver;
+        }
+
+        @Override
+        public void connected(PeerFrame.Hello reply) {
+            driver.get().connections().acceptedBy(reply);
+            driver.get().connected(reply);
+        }
+
+        @Override
+        public void received(Message message) {
+            driver.get().replica().received(message);
+        }
+
+        @Override
+        public void receivedRequest(int from, ByteString request) throws WireException {
+            driver.get().listener().receivedRequest(from, request);
+        }
+
+        @Override
+        public void receivedReply(ByteString reply) throws WireException {
+            driver.get().listener().receivedReply(reply);
+        }
+
+        @Override
+        public void receivedSideChannel(int from, ByteString body) {
+            driver.get().listener().receivedSideChannel(from, body);
+        }
+
+        @Override
+        public void internalError(Throwable cause) {
+            driver.get().internalError(cause);
         }
     }
 }

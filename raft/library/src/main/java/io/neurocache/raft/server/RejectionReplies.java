@@ -1,8 +1,8 @@
 package io.neurocache.raft.server;
 
+import io.neurocache.raft.Effect.Rejection;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.Rejection;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 

@@ -3,6 +3,7 @@ package io.neurocache.raft.server;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Effect;
+import io.neurocache.raft.Effect.Rejection;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
@@ -10,7 +11,6 @@ import io.neurocache.raft.Leader;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.Rejection;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.wire.ErrorReply;
@@ -53,27 +53,28 @@ final class Replica {
     private final Applier applier;
     private final RoundTrips roundTrips;
     private final RejectionReplies rejectionReplies;
-    private final LeadershipNotifier leadershipNotifier;
     private final ElectionLog electionLog;
+
     private long checkpointNanos;
     private boolean wasRolledBack;
     private boolean isApplyingStalled;
     private boolean isStepping;
 
+    /** The Raft core with the storage and the state machine that its effects act on. */
+    record Core(RaftNode node, RaftStorage storage, StateMachine machine) {}
+
     Replica(
             RaftServerConfig config,
             Driver driver,
             LongSupplier nanoClock,
-            RaftStorage storage,
-            RaftNode node,
-            StateMachine machine,
+            Core core,
             Peers peers,
             Snapshots snapshots) {
         this.driver = driver;
         this.nanoClock = nanoClock;
-        this.storage = storage;
-        this.node = node;
-        this.machine = machine;
+        this.storage = core.storage();
+        this.node = core.node();
+        this.machine = core.machine();
         this.peers = peers;
         this.snapshots = snapshots;
         this.proposals = new Proposals(config.raft().maxAppendBytes(), 0, this::step);
@@ -94,7 +95,6 @@ final class Replica {
                         this::applied);
         this.roundTrips = new RoundTrips(nanoClock);
         this.rejectionReplies = new RejectionReplies(node, peers);
-        this.leadershipNotifier = new LeadershipNotifier(node.id(), driver::listener);
         this.electionLog = new ElectionLog(node, peers, nanoClock.getAsLong());
     }
 
@@ -329,16 +329,17 @@ final class Replica {
             }
             case Effect.Compact(long upTo) -> storage.compact(upTo);
             case Effect.EntryDamaged(long index) -> snapshots.logDamaged(index);
-            case Effect.BecameLeader became -> leadershipNotifier.publish(became);
+            case Effect.BecameLeader became -> {
+                log.info("n{} t{} became leader", node.id(), became.term());
+                driver.listener().becameLeader(became.term());
+            }
             case Effect.SteppedDown down -> {
-                leadershipNotifier.publish(down);
+                log.info("n{} t{} stepped down: {}", node.id(), down.term(), down.cause());
+                driver.listener().steppedDown();
                 roundTrips.clear();
                 changes.steppedDown(down.cause());
             }
-            case Effect.LeaderChanged changed -> {
-                leadershipNotifier.publish(changed);
-                changes.leaderChanged(changed.leader());
-            }
+            case Effect.LeaderChanged changed -> leaderChanged(changed.term(), changed.leader());
             case Effect.Ignored(Message message, String reason) ->
                     driver.connections().ignored(message, reason);
             case Effect.Diverged(int leader) ->
@@ -350,11 +351,25 @@ final class Replica {
                                     + " still has them: keep its data directory, and see \"Restore"
                                     + " a node\" in the cluster guide");
             case Effect.ConfigurationChanged changed -> {
-                leadershipNotifier.publish(changed);
+                log.info(
+                        "n{} members changed at index {}: {}",
+                        node.id(),
+                        changed.index(),
+                        changed.configuration());
                 peers.setConfiguration(changed.configuration());
                 driver.listener().membersChanged();
             }
         }
+    }
+
+    private void leaderChanged(long term, int leader) {
+        if (leader == HardState.NONE) {
+            log.info("n{} t{} has no leader", node.id(), term);
+        } else if (leader != node.id()) {
+            log.info("n{} t{} follows n{}", node.id(), term, leader);
+        }
+        driver.listener().leaderChanged(term, leader);
+        changes.leaderChanged(leader);
     }
 
     private void applied(Entry entry) {

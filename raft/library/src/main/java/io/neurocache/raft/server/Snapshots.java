@@ -5,8 +5,8 @@ import io.neurocache.raft.Effect;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
-import io.neurocache.raft.store.SnapshotOutput;
 import io.neurocache.raft.store.SnapshotStore;
+import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes snapshots when the log has grown enough, and reads and writes snapshot chunks for the core.
  *
- * <p>Event loop only; the worker does all file access in order and posts the results to {@code
- * loop}, or to {@code later}, which runs them after a second.
+ * <p>Event loop only; a worker does all file access.
  */
 public final class Snapshots {
     private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
@@ -54,23 +53,29 @@ public final class Snapshots {
     private long sinceNanos;
     private long notBeforeNanos;
 
+    /**
+     * Where work runs.
+     *
+     * @param worker does all file access, in order
+     * @param loop gets the results
+     * @param later is the event loop after a second
+     */
+    record Executors(Executor worker, Executor loop, Executor later) {}
+
+    /** Creates an instance that passes events for the core to {@code finished}. */
     Snapshots(
             RaftServerConfig config,
-            RaftNode node,
-            StateMachine machine,
-            SnapshotStore store,
-            Executor worker,
-            Executor loop,
-            Executor later,
+            Replica.Core core,
+            Executors executors,
             Consumer<Event> finished,
             long nowNanos) {
         this.config = config;
-        this.node = node;
-        this.machine = machine;
-        this.store = store;
-        this.worker = worker;
-        this.loop = loop;
-        this.later = later;
+        this.node = core.node();
+        this.machine = core.machine();
+        this.store = core.storage().snapshots();
+        this.worker = executors.worker();
+        this.loop = executors.loop();
+        this.later = executors.later();
         this.finished = finished;
         this.sinceNanos = nowNanos;
         this.notBeforeNanos = nowNanos;

@@ -4,6 +4,7 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.LogRecovery.SegmentScan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

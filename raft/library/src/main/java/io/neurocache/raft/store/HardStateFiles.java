@@ -1,7 +1,7 @@
 package io.neurocache.raft.store;
 
-import io.neurocache.raft.Checkpoint;
 import io.neurocache.raft.HardState;
+import io.neurocache.raft.HardState.Checkpoint;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.neurocache.raft.store;
 
+import io.neurocache.raft.store.LogRecovery.SegmentScan;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;

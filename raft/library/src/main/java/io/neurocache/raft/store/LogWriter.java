@@ -3,6 +3,8 @@ package io.neurocache.raft.store;
 import io.neurocache.base.Check;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.SpareSegments.DiskFullRetry;
+import io.neurocache.raft.store.WriteQueue.PersistRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

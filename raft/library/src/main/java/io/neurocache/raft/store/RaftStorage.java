@@ -7,8 +7,13 @@ import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
+import io.neurocache.raft.store.WriteQueue.PersistRequest;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongSupplier;
@@ -323,4 +328,72 @@ public final class RaftStorage implements AutoCloseable {
             view.closeBefore(Integer.MAX_VALUE);
         }
     }
+
+    /**
+     * Locks the directory against other processes and against a second opening in this one. The
+     * operating system releases the lock when the process ends for any reason.
+     *
+     * <p>The file stays when storage is closed: otherwise a process could hold a lock on a deleted
+     * file, which the next one would not see. Confined to the thread that opens or closes storage.
+     */
+    static final class DirectoryLock implements AutoCloseable {
+        private final FileChannel channel;
+
+        private DirectoryLock(FileChannel channel) {
+            this.channel = channel;
+        }
+
+        static DirectoryLock take(Path directory) throws IOException {
+            FileChannel channel =
+                    FileChannel.open(
+                            directory.resolve("lock"),
+                            StandardOpenOption.WRITE,
+                            StandardOpenOption.CREATE);
+            FileLock lock = null;
+            try {
+                lock = channel.tryLock();
+            } catch (OverlappingFileLockException e) {
+                throw inUse(directory, "this process");
+            } finally {
+                if (lock == null) {
+                    channel.close();
+                }
+            }
+            if (lock == null) {
+                throw inUse(directory, "another process");
+            }
+            return new DirectoryLock(channel);
+        }
+
+        private static StorageException inUse(Path directory, String user) {
+            return new StorageException(
+                    StorageException.Kind.IN_USE, directory + " is in use by " + user);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+
+    /**
+     * The result of opening storage.
+     *
+     * @param isNew whether the directory was empty
+     * @param firstIndex the index of the first entry after the snapshot
+     * @param lastIndex the index of the last entry; less than {@code firstIndex} if there is none
+     * @param segments the number of valid log files
+     * @param isTailTorn whether an unacknowledged batch was truncated
+     * @param isLogSuperseded whether the snapshot replaced the whole log
+     * @param damage why the log restarted after the snapshot, although it had more entries; empty
+     *     if it is intact. A leader must replace them
+     */
+    public record RecoveryReport(
+            boolean isNew,
+            long firstIndex,
+            long lastIndex,
+            int segments,
+            boolean isTailTorn,
+            boolean isLogSuperseded,
+            String damage) {}
 }

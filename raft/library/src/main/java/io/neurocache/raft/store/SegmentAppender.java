@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.SpareSegments.DiskFullRetry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,6 +3,8 @@ package io.neurocache.raft.store;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.RaftStorage.RecoveryReport;
+import io.neurocache.raft.store.SpareSegments.DiskFullRetry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -109,40 +109,41 @@ public final class PeerLink {
     }
 
     /**
-     * Creates a link without an address.
+     * What all links of a server share.
      *
      * @param bootstrap configured with the event loop's type of channel
      * @param resolver runs lookups of host names, which may block for seconds
-     * @param hello creates the first frame, which is sent again every second
-     * @param rejectionOf returns why the other side's Hello is rejected; empty if it is accepted
-     * @param listener receives frames of the other side
      */
-    public PeerLink(
+    public record Network(
             Bootstrap bootstrap,
             EventLoop loop,
             PortPipelines pipelines,
             RandomGenerator random,
             Executor resolver,
-            LongSupplier nanoClock,
+            LongSupplier nanoClock) {}
+
+    /**
+     * Creates a link without an address.
+     *
+     * @param hello creates the first frame, which is sent again every second
+     * @param rejectionOf returns why the other side's Hello is rejected; empty if it is accepted
+     * @param listener receives frames of the other side
+     */
+    public PeerLink(
+            Network network,
             Supplier<PeerFrame.Hello> hello,
             Function<PeerFrame.Hello, String> rejectionOf,
             Listener listener) {
-        this.loop = loop;
-        this.nanoClock = nanoClock;
-        this.pipelines = pipelines;
+        this.loop = network.loop();
+        this.nanoClock = network.nanoClock();
+        this.pipelines = network.pipelines();
         this.hello = hello;
         this.from = hello.get().from();
         this.to = hello.get().to();
         this.rejectionOf = rejectionOf;
         this.listener = listener;
-        this.dialer =
-                new Dialer(
-                        bootstrap.clone(loop).handler(initializer()),
-                        loop,
-                        random,
-                        resolver,
-                        from,
-                        to);
+        Bootstrap own = network.bootstrap().clone(loop).handler(initializer());
+        this.dialer = new Dialer(own, loop, network.random(), network.resolver(), from, to);
     }
 
     /** Connects to an address, or reconnects if the address has changed. */

@@ -1,7 +1,7 @@
 package io.neurocache.raft.wire;
 
 import io.neurocache.raft.ByteString;
-import io.neurocache.raft.LogReport;
+import io.neurocache.raft.Event.LogReport;
 import io.neurocache.raft.Message;
 
 /** A frame between servers. Immutable; safe from any thread. */

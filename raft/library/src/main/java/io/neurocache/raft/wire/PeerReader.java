@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
-import io.neurocache.raft.LogReport;
+import io.neurocache.raft.Event.LogReport;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.neurocache.raft.wire;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
-import io.neurocache.raft.LogReport;
+import io.neurocache.raft.Event.LogReport;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.Payload;
 import java.util.List;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
+import io.neurocache.raft.Effect.StepDownCause;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.MemoryLog;
 import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.StepDownCause;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -95,38 +95,24 @@ final class Shell implements StorageListener, AutoCloseable {
                         storage.log(),
                         Configuration.of(List.of(1)),
                         random);
-        Peers peers =
-                new Peers(
-                        config,
+        var network =
+                new PeerLink.Network(
                         new Bootstrap(),
                         channel.eventLoop(),
                         new PortPipelines(() -> PortSecurity.NONE, buffers, Runnable::run),
                         random,
-                        Environment.real(),
-                        new NoPeers(),
-                        node,
-                        storage.directoryId());
+                        Environment.real().resolver(),
+                        nowNanos::get);
+        Peers peers = new Peers(config, network, new NoPeers(), node, storage.directoryId());
+        var core = new Replica.Core(node, storage, machine);
         Snapshots snapshots =
                 new Snapshots(
                         config,
-                        node,
-                        machine,
-                        storage.snapshots(),
-                        Runnable::run,
-                        reported::add,
-                        reported::add,
+                        core,
+                        new Snapshots.Executors(Runnable::run, reported::add, reported::add),
                         event -> driver().replica().completed(event),
                         nowNanos.get());
-        return new Driver(
-                config,
-                channel.eventLoop(),
-                nowNanos::get,
-                storage,
-                node,
-                machine,
-                peers,
-                snapshots,
-                _ -> new Failures(failures));
+        return new Driver(config, network, core, peers, snapshots, _ -> new Failures(failures));
     }
 
     private Driver driver() {

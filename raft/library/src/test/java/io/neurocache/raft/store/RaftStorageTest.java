@@ -14,6 +14,7 @@ import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Payload;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -14,6 +14,7 @@ import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -12,6 +12,7 @@ import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.store.SnapshotStore.SnapshotOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
