@@ -1,5 +1,6 @@
 package io.neurocache.edge.store;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,32 @@ class PurgeSweeperTest {
             rig.passUntil(
                     () -> rig.edge().storage().objects() == 0,
                     () -> "now: " + rig.edge().storage().objects());
+        }
+    }
+
+    /** Otherwise the rewritten head would have a valid checksum, and a 304 would keep it. */
+    @Test
+    void aSoftPurgeDoesNotRewriteADamagedHead() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory()) {
+            Routes routes = EdgeRig.routes(origin.origin().address());
+            origin.adds("X-Mark: intact\r\n");
+            try (VirtualEdge rig = rig(routes)) {
+                rig.get("/cache/a");
+            }
+            Path slab = folder.resolve("slab");
+            String bytes = Files.readString(slab, ISO_8859_1);
+            assertTrue(bytes.contains("intact"));
+            Files.writeString(slab, bytes.replace("intact", "broken"), ISO_8859_1);
+
+            try (VirtualEdge rig = rig(routes)) {
+                assertEquals(1, rig.edge().storage().objects());
+                rig.cluster().apply(new Purge(Target.TAGS, List.of("t"), true));
+                rig.passUntil(() -> rig.cluster().activePurges().isSwept(), () -> "not swept");
+
+                assertEquals(0, rig.edge().storage().objects());
+                assertEquals(
+                        "intact", rig.get("/cache/a").headers().firstValue("X-Mark").orElseThrow());
+            }
         }
     }
 

@@ -12,6 +12,9 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /** Verification of Repr-Digest by the recipient (RFC 9530 §3). */
@@ -48,6 +51,29 @@ class DigestVerifierTest {
         assertNull(received.trailers);
         assertEquals("the bod", received.text(), "a client must notice that the body is short");
         assertEquals("the body does not match its digest", received.detail());
+    }
+
+    /** The second peer's copy is intact by its own checksum, but is not the rest of the first. */
+    @Test
+    void aResumedBodyIsComparedWithTheChecksumOfTheFirstPeer() {
+        LongAdder mismatches = new LongAdder();
+        DigestVerifier verified = new DigestVerifier("GET", "peer:1", received);
+        verified.expectFromPeer(checksum(BODY), mismatches);
+        verified.head(new ResponseHead(200, Fields.EMPTY), BODY.length());
+        verified.data(buffer("the "));
+        verified.expectFromPeer(checksum("the lady"), mismatches);
+        verified.data(buffer("lady"));
+        verified.end(Fields.EMPTY);
+
+        assertEquals("the lad", received.text());
+        assertEquals("the body does not match its checksum", received.detail());
+        assertEquals(1, mismatches.sum());
+    }
+
+    private static OptionalInt checksum(String text) {
+        CRC32C crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
+        return OptionalInt.of((int) crc.getValue());
     }
 
     @Test
