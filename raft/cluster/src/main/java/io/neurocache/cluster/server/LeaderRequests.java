@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
@@ -111,16 +112,21 @@ final class LeaderRequests {
             long deadlineNanos,
             long nowNanos,
             Consumer<Reply> callback) {
-        if (inFlight.size() >= MAX_CALLS || bytesInFlight >= MAX_BYTES) {
-            callback.accept(TOO_MANY);
-            return;
-        }
+
         Request withId;
         try {
             withId = request.apply(nextId++);
         } catch (IllegalArgumentException e) {
             // The content comes from clients and is over a limit.
             callback.accept(failed(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
+            return;
+        }
+        // Purges wait for the renewals, of which few are in flight, so they must not crowd them
+        // out.
+        boolean isForLease =
+                withId instanceof LeaseRequest.Register || withId instanceof LeaseRequest.Renew;
+        if (!isForLease && (inFlight.size() >= MAX_CALLS || bytesInFlight >= MAX_BYTES)) {
+            callback.accept(TOO_MANY);
             return;
         }
         ByteString command = encoded(withId);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
@@ -64,6 +65,21 @@ class LeaderRequestsTest {
         leaderRequests.handleReply(new ReplyFrame(FIRST_ID, done));
         leaderRequests.handleReply(new ReplyFrame(FIRST_ID, done));
         assertEquals(List.of(done), replies);
+    }
+
+    @Test
+    void purgesDoNotCrowdOutTheRenewalOfALease() {
+        while (replies.isEmpty()) {
+            purge(1000, 500);
+        }
+        sent.clear();
+        leaderRequests.send(
+                id -> new LeaseRequest.Renew(id, 1, 1, 0, List.of()),
+                false,
+                SECOND,
+                0,
+                replies::add);
+        assertEquals(1, sent.size());
     }
 
     @Test
