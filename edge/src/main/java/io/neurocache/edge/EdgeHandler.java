@@ -25,6 +25,7 @@ import io.neurocache.edge.write.PurgeMethod;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class EdgeHandler implements ExchangeHandler {
     private static final String PURGE_STATUS = "purge/";
+
+    /** The node's own under every host, or a page of an origin could confirm a purge. */
+    private static final Pattern PURGE_API = Pattern.compile("purge(/\\d+)?");
 
     private static final String OBJECT_METHODS = "GET, HEAD, PUT, DELETE, OPTIONS";
     private static final String[] RESERVED = {
@@ -88,8 +92,12 @@ final class EdgeHandler implements ExchangeHandler {
         }
         String path = UrlPath.of(request.target()).literal();
         return !PurgeMethod.matches(request)
-                && !path.equals("purge")
-                && (!isReserved(path) || routes.get().names(request.authority()));
+                && (!isReserved(path) || isOwnPageOfHost(request, path));
+    }
+
+    /** A host that a rule names keeps the reserved paths that the cache does not need. */
+    private boolean isOwnPageOfHost(RequestHead request, String path) {
+        return !PURGE_API.matcher(path).matches() && routes.get().names(request.authority());
     }
 
     @Override
@@ -116,7 +124,7 @@ final class EdgeHandler implements ExchangeHandler {
             if (isAllowed(exchange, Scope.PURGE)) {
                 objectApi.purge(exchange);
             }
-        } else if (routes.get().names(request.authority())) {
+        } else if (isOwnPageOfHost(request, path.literal())) {
             handleOpenPage(exchange, path);
         } else if (path.literal().startsWith(PURGE_STATUS)) {
             if (isAllowed(exchange, Scope.PURGE)) {

@@ -195,10 +195,15 @@ final class ClusterCommands {
         boolean isUpload =
                 !exchange.request().method().equals("POST")
                         && pending.nodes().stream().allMatch(each -> each.staleMillis() == 0);
+        // PURGE and BAN also arrive on the listeners of sites, where that path is the origin's.
         Fields location =
-                more.toBuilder()
-                        .add("Location", "/purge/" + pending.index() + (isUpload ? UPLOADS : ""))
-                        .build();
+                PurgeMethod.matches(exchange.request())
+                        ? more
+                        : more.toBuilder()
+                                .add(
+                                        "Location",
+                                        "/purge/" + pending.index() + (isUpload ? UPLOADS : ""))
+                                .build();
         syntheticResponses.json(exchange, 202, json(pending.index(), pending.nodes()), location);
     }
 
