@@ -148,6 +148,7 @@ public final class Edge extends EdgeCore {
                 HttpServer.start(
                         options, sockets.threads(), serve(certificate.peerKey(), operations));
         certificates = ServerCertificates.of(certificate);
+        serveSitesAt(List.of(address().getPort()));
     }
 
     private ServerOptions serverOptions() {
@@ -201,15 +202,11 @@ public final class Edge extends EdgeCore {
                                         challenges,
                                         EdgeEnvironment.real().clock()));
         siteServers = servers;
+        if (!servers.visiblePorts().isEmpty()) {
+            serveSitesAt(servers.visiblePorts());
+        }
         this.certificates = certificates;
         return servers.addresses();
-    }
-
-    @Override
-    List<Integer> sitePorts() {
-        SiteServers sites = siteServers;
-        List<Integer> ports = sites == null ? List.of() : sites.visiblePorts();
-        return ports.isEmpty() ? List.of(address().getPort()) : ports;
     }
 
     private HttpServer server() {

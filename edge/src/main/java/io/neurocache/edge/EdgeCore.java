@@ -77,6 +77,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final UrlExplainer explainer;
     private final ObjectApi objectApi;
     private final KeyRuleFile keyRules;
+    private volatile List<Integer> sitePorts = List.of();
     private volatile boolean isServing;
     private volatile @Nullable CatalogReporter catalogReporter;
 
@@ -217,7 +218,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** May be called as soon as the edge is open. */
     @Override
     public int apply(long index, Purge purge) {
-        return objects.apply(index, purge);
+        return objects.apply(index, keyRules.asStored(purge));
     }
 
     /** Replaces the routes for new requests. */
@@ -272,12 +273,13 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     /** Returns the parser for the names that operators enter, by the active routes. */
     public NameParser names() {
-        return new NameParser(routes(), sitePorts());
+        return new NameParser(routes(), sitePorts);
     }
 
-    /** Returns the ports at which visitors reach the sites. */
-    List<Integer> sitePorts() {
-        return List.of();
+    /** Sets the ports at which visitors reach the sites. */
+    void serveSitesAt(List<Integer> ports) {
+        keyRules.rememberPorts(ports);
+        sitePorts = ports;
     }
 
     /** Returns the active routes. */

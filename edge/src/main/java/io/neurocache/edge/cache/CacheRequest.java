@@ -149,13 +149,13 @@ public record CacheRequest(
     }
 
     /** Returns what to fetch. */
-    FillRequest toFetch(Visitor visitor) {
+    FillRequest toFetch(Visitor visitor, Invalidator invalidator) {
         CacheControl.Request directives = CacheControl.ofRequest(head.fields());
         return new FillRequest(
                 client(visitor),
                 route == null ? null : group(),
                 routeIdentity(),
-                peer != null,
+                peer != null || invalidator.isUnsettled(key),
                 storePolicy(),
                 reusePolicy(directives),
                 fillTimeout());

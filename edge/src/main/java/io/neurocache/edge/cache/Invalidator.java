@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Anyone may send such requests, and a purge is an entry in the cluster's log. So there is at
  * most one purge per second, and only for objects that are known to be cached. Keys wait until a
- * purge of them is committed.
+ * purge of them is committed, and are not fetched from peers until then.
  */
 final class Invalidator {
     private static final Logger LOG = LoggerFactory.getLogger(Invalidator.class);
@@ -42,6 +44,9 @@ final class Invalidator {
 
     /** Keys that such requests changed and that peers may hold. Guarded by this, like the next. */
     private final SequencedSet<String> waiting = new LinkedHashSet<>();
+
+    /** For each key, how many invalidations of it may not have reached the peers. */
+    private final Map<String, Integer> unsettled = new ConcurrentHashMap<>();
 
     private int waitingBytes;
     private boolean isOverflowing;
@@ -85,7 +90,17 @@ final class Invalidator {
         }
     }
 
+    /** Returns whether peers may still have a response for a key that is invalid here. */
+    boolean isUnsettled(String key) {
+        return unsettled.containsKey(CacheKey.unconditional(key));
+    }
+
+    private void settle(String key) {
+        unsettled.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
+    }
+
     private void remove(EventLoop loop, String key) {
+        unsettled.merge(key, 1, Integer::sum);
         if (variants.remove(key)) {
             purgeSoon(loop, key);
             return;
@@ -93,16 +108,22 @@ final class Invalidator {
         objectCatalog.locate(
                 List.of(key),
                 known -> {
-                    if (!known.isEmpty()) {
+                    if (known.isEmpty()) {
+                        settle(key);
+                    } else {
                         purgeSoon(loop, key);
                     }
                 });
     }
 
     private synchronized void purgeSoon(EventLoop loop, String key) {
-        if (waitingBytes < MAX_WAITING_BYTES) {
-            waitingBytes += waiting.add(key) ? KEY_OVERHEAD_BYTES + key.length() : 0;
-        } else if (!isOverflowing) {
+        boolean isFull = waitingBytes >= MAX_WAITING_BYTES;
+        if (!isFull && waiting.add(key)) {
+            waitingBytes += KEY_OVERHEAD_BYTES + key.length();
+        } else {
+            settle(key);
+        }
+        if (isFull && !isOverflowing) {
             isOverflowing = true;
             LOG.warn(
                     "too many invalidations wait for the cluster: other nodes keep some pages that"
@@ -146,12 +167,17 @@ final class Invalidator {
     }
 
     private synchronized void purged(EventLoop loop, List<String> keys, Cluster.Outcome outcome) {
-        if (outcome instanceof Cluster.Outcome.Unknown(Cluster.Reason reason, String message)) {
-            if (reason == Cluster.Reason.REJECTED) {
-                LOG.warn("cannot invalidate {} keys on other nodes: {}", keys.size(), message);
-            } else {
-                keys.forEach(key -> purgeSoon(loop, key));
+        switch (outcome) {
+            case Cluster.Outcome.Unknown unknown when unknown.reason() != Cluster.Reason.REJECTED ->
+                    keys.forEach(key -> purgeSoon(loop, key));
+            case Cluster.Outcome.Unknown rejected -> {
+                LOG.warn(
+                        "cannot invalidate {} keys on other nodes: {}",
+                        keys.size(),
+                        rejected.message());
+                keys.forEach(this::settle);
             }
+            case Cluster.Outcome.Done _, Cluster.Outcome.Pending _ -> keys.forEach(this::settle);
         }
         isBusy = false;
         plan(loop);

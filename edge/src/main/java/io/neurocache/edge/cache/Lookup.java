@@ -137,7 +137,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         Verdict verdict = head.verdict(cluster.activePurges(), key());
         long now = cache.clock.millis();
         Freshness stored = head.freshness().forRequest(head().fields());
-        Freshness freshness = verdict == Verdict.SOFT_PURGED ? stored.staleFrom(now) : stored;
+        Freshness freshness =
+                verdict == Verdict.SOFT_PURGED
+                        ? stored.staleFrom(head.softPurgeMillis(cluster.activePurges(), key()))
+                        : stored;
         Reuse reuse = Reuse.decide(directives, freshness, now, request.reusePolicy(directives));
         // Checked last, so that it covers any pause during the steps above.
         boolean leased = cluster.isLeased(seenIndex);
@@ -486,7 +489,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
 
     @Override
     public FillRequest toFetch() {
-        return request.toFetch(exchange.visitor());
+        return request.toFetch(exchange.visitor(), cache.invalidator);
     }
 
     @Override

@@ -130,7 +130,8 @@ public final class Prefetcher {
         StaleResponse stored = inspector.acquireStale(cacheRequest);
         try {
             cache.fills.refresh(
-                    cacheRequest.toFetch(Visitor.none(cacheRequest.head().scheme())),
+                    cacheRequest.toFetch(
+                            Visitor.none(cacheRequest.head().scheme()), cache.invalidator),
                     loop,
                     stored,
                     () -> {

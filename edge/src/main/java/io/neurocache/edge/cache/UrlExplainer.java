@@ -131,7 +131,8 @@ public final class UrlExplainer {
                     OriginResponse.shown(new ResponseHead(head.status(), head.fields())),
                     verdict == Verdict.CURRENT
                             ? freshness
-                            : freshness.staleFrom(cache.clock.millis()),
+                            : freshness.staleFrom(
+                                    head.softPurgeMillis(cache.cluster.activePurges(), key)),
                     head.provenance() == StoredHead.Provenance.UPLOAD,
                     cache.store.bodyLength(handle),
                     cache.variants.count(key));

@@ -56,14 +56,17 @@ public final class ActivePurges {
     private int sinceBegun;
     private volatile int sinceSwept;
 
-    /** The indexes of the last hard and soft purge; 0 for none. */
-    private record Epoch(long hard, long soft) {
-        static final Epoch NONE = new Epoch(0, 0);
+    /** The indexes of the last hard and soft purge, 0 for none, and the time of the soft one. */
+    private record Epoch(long hard, long soft, long softMillis) {
+        static final Epoch NONE = new Epoch(0, 0, 0);
 
         Epoch or(Epoch other) {
             return other.hard <= hard && other.soft <= soft
                     ? this
-                    : new Epoch(Math.max(hard, other.hard), Math.max(soft, other.soft));
+                    : new Epoch(
+                            Math.max(hard, other.hard),
+                            Math.max(soft, other.soft),
+                            other.soft > soft ? other.softMillis : softMillis);
         }
 
         long latest() {
@@ -130,8 +133,17 @@ public final class ActivePurges {
 
     /** Does the same for tags from {@link TagHashes#encode}, without looking up each of many. */
     public Verdict verdict(long asOfIndex, String key, MemorySegment tags) {
-        Epoch ofTags = TagHashes.areMany(tags) ? ofManyTags(tags) : ofTags(tags, 0);
-        return ofKey(asOfIndex, key).or(ofTags).of(asOfIndex);
+        return ofObject(asOfIndex, key, tags).of(asOfIndex);
+    }
+
+    /** Returns when an object with the verdict {@link Verdict#SOFT_PURGED} became stale. */
+    public long softPurgeMillis(long asOfIndex, String key, MemorySegment tags) {
+        return ofObject(asOfIndex, key, tags).softMillis();
+    }
+
+    private Epoch ofObject(long asOfIndex, String key, MemorySegment tags) {
+        return ofKey(asOfIndex, key)
+                .or(TagHashes.areMany(tags) ? ofManyTags(tags) : ofTags(tags, 0));
     }
 
     private Epoch ofKey(long asOfIndex, String key) {
@@ -201,11 +213,11 @@ public final class ActivePurges {
      * Adds a purge. The caller must remove the objects of hard-purged keys itself, and must finish
      * a sweep before the next purge if the table {@linkplain #isFull is full}.
      */
-    public synchronized void apply(long index, Purge purge) {
+    public synchronized void apply(long index, Purge purge, long nowMillis) {
         if (purge.isImmediate()) {
             return;
         }
-        Epoch epoch = purge.isSoft() ? new Epoch(0, index) : new Epoch(index, 0);
+        Epoch epoch = purge.isSoft() ? new Epoch(0, index, nowMillis) : new Epoch(index, 0, 0);
         switch (purge.target()) {
             case KEYS -> {
                 purge.names().forEach(key -> add(NameHashes.key(key), epoch));
@@ -213,7 +225,7 @@ public final class ActivePurges {
             }
             case TAGS -> purge.names().forEach(tag -> addTag(NameHashes.tag(tag), epoch));
             case PREFIX -> {
-                addPrefix(purge.names().getFirst(), epoch);
+                purge.names().forEach(prefix -> addPrefix(prefix, epoch));
                 lastOfPrefix = index;
             }
             case ALL -> everything = everything.or(epoch);

@@ -28,7 +28,8 @@ public interface LocalCache {
     void discardBefore(long index);
 
     /**
-     * Applies a purge: removes the keys it names. A purge may be applied again.
+     * Applies a purge to all keys under which this edge may have stored what it names. Applying it
+     * again is harmless: it only covers older objects.
      *
      * @param index of its entry in the log
      * @return how many of the named keys were found; 0 for other purges

@@ -7,19 +7,19 @@ import java.util.List;
  * A purge: no response that was requested before it may be used anymore.
  *
  * @param target what the names are
- * @param names keys, one prefix of keys, or tags; empty for everything
+ * @param names keys, prefixes of keys, or tags; empty for everything
  * @param isSoft whether covered responses become stale instead of being removed, so that they may
  *     be served after or during validation
  */
 public record Purge(Target target, List<String> names, boolean isSoft) {
-    /** The maximum number of names. */
+    /** The maximum number of names in the log, where a purge has only one prefix. */
     public static final int MAX_NAMES = 1000;
 
     /** What a purge names. */
     public enum Target {
         /** Keys, including all variants of each. */
         KEYS,
-        /** A prefix of keys. */
+        /** Prefixes of keys. */
         PREFIX,
         /** Tags of responses. */
         TAGS,
@@ -34,13 +34,7 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
     public Purge {
         boolean areKeys = target == Target.KEYS || target == Target.PREFIX;
         names = areKeys ? names.stream().map(CacheKey::withoutScheme).toList() : List.copyOf(names);
-        boolean fits =
-                switch (target) {
-                    case KEYS, TAGS -> !names.isEmpty() && names.size() <= MAX_NAMES;
-                    case PREFIX -> names.size() == 1;
-                    case ALL -> names.isEmpty();
-                };
-        if (!fits) {
+        if (names.isEmpty() != (target == Target.ALL)) {
             throw new IllegalArgumentException(
                     "a purge of " + target + " cannot have " + names.size() + " names");
         }

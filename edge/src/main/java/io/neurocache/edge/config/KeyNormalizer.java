@@ -56,10 +56,14 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
         return host.isEmpty() ? authority : host;
     }
 
+    boolean changesQuery() {
+        return sortsQuery || !parameters.isEmpty();
+    }
+
     /** Returns the path and query that select the stored response. */
     String target(String target) {
         int mark = target.indexOf('?');
-        if (mark < 0 || (parameters.isEmpty() && !sortsQuery)) {
+        if (mark < 0 || !changesQuery()) {
             return target;
         }
         List<String> kept = new ArrayList<>();

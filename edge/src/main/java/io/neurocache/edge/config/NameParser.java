@@ -2,6 +2,7 @@ package io.neurocache.edge.config;
 
 import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
 import java.net.IDN;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,7 @@ public record NameParser(Routes routes, List<Integer> ports) {
         List<String> names =
                 CacheKey.isPage(text)
                         ? List.of(ofUrl(text))
-                        : text.startsWith("/") ? ofPath(encoded(text)) : ofHostOrKey(text);
+                        : text.startsWith("/") ? ofPath(target(text)) : ofHostOrKey(text);
         return text.chars().allMatch(c -> c < 0x80) ? names : withLowerEscapes(names);
     }
 
@@ -181,16 +182,8 @@ public record NameParser(Routes routes, List<Integer> ports) {
         return Stream.concat(Stream.of(encoded(text)), ofOnlySite(target(text)).stream()).toList();
     }
 
-    /** The port is part of a key, but people leave it out. */
     private List<String> atEachPort(String authority, String target) {
-        Stream<String> withPorts =
-                authority.equals(HostMap.normalized(authority))
-                        ? ports.stream().map(port -> Authority.canonical(authority + ":" + port))
-                        : Stream.empty();
-        return Stream.concat(Stream.of(authority), withPorts)
-                .distinct()
-                .map(each -> CacheKey.ofPage("https", each, target))
-                .toList();
+        return CacheKey.atPorts(CacheKey.ofPage("https", authority, target), ports).toList();
     }
 
     /** No object has the URL of a page as its key. */
@@ -209,8 +202,14 @@ public record NameParser(Routes routes, List<Integer> ports) {
         }
     }
 
+    /** Returns a path and query as in the key of a request for it. */
     private static String target(String text) {
-        return encoded(text.startsWith("/") ? text : "/" + text);
+        String target =
+                UrlPath.withoutDotSegments(encoded(text.startsWith("/") ? text : "/" + text));
+        if (target == null) {
+            throw notAName();
+        }
+        return target;
     }
 
     /** Encodes what browsers show decoded. */

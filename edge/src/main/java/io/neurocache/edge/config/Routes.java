@@ -130,6 +130,14 @@ public final class Routes {
                 .flatMap(each -> former.getOrDefault(each, Set.of()).stream());
     }
 
+    private Stream<KeyNormalizer> normalizers(String authority, String target) {
+        return Stream.concat(
+                of(authority)
+                        .normalizers(HostMap.normalized(authority), UrlPath.of(target))
+                        .stream(),
+                formerNormalizers(authority));
+    }
+
     private static Listed listed(String hosts, RuleList rules, Rule rule) {
         return new Listed(hosts, rule, rules.routeOf(rule));
     }
@@ -230,8 +238,11 @@ public final class Routes {
         return all.stream()
                 .filter(each ->
                         each.rule.has(RouteKey.ORIGIN)
-                                || each.rule.has(RouteKey.STALE_WHEN_PARTITIONED)
-                                || each.rule.has(RouteKey.WHEN_PARTITIONED))
+                                || Stream.of(
+                                                RouteKey.STALE_WHEN_PARTITIONED,
+                                                RouteKey.WHEN_PARTITIONED)
+                                        .anyMatch(
+                                                key -> each.rule.has(key) || each.rule.lifts(key)))
                 .mapToLong(each -> each.route.staleWhenPartitionedNanos())
                 .max()
                 .orElse(0);
@@ -254,10 +265,7 @@ public final class Routes {
         String host = CacheKey.authority(plain);
         String target = CacheKey.target(plain);
         Set<String> keys = new LinkedHashSet<>(List.of(plain));
-        UrlPath path = UrlPath.of(target);
-        Stream.concat(
-                        of(host).normalizers(HostMap.normalized(host), path).stream(),
-                        formerNormalizers(host))
+        normalizers(host, target)
                 .map(each -> CacheKey.ofPage("https", each.host(host), each.target(target)))
                 .forEach(key -> keys.add(CacheKey.withoutScheme(key)));
         return List.copyOf(keys);
@@ -265,7 +273,8 @@ public final class Routes {
 
     /**
      * Returns the prefixes under which responses for a prefix of URLs may be stored, without their
-     * scheme, by these routes and by earlier ones. A purge must cover all.
+     * scheme, by these routes and by earlier ones. A purge must cover all. Where keys have another
+     * query than URLs, the prefix ends with its path.
      */
     public List<String> prefixesOf(String prefix) {
         if (!CacheKey.isPage(prefix)) {
@@ -275,9 +284,14 @@ public final class Routes {
         Site site = sites.find(host);
         List<String> hosts = new ArrayList<>(List.of(site == null ? "" : site.sharedHost(), host));
         formerNormalizers(host).forEach(each -> hosts.add(each.host()));
+        String target = CacheKey.target(prefix);
+        int query = target.indexOf('?');
+        boolean isWidened =
+                query >= 0 && normalizers(host, target).anyMatch(KeyNormalizer::changesQuery);
+        String start = isWidened ? target.substring(0, query) : target;
         return hosts.stream()
                 .filter(each -> !each.isEmpty())
-                .map(each -> CacheKey.withoutScheme("//" + each + CacheKey.target(prefix)))
+                .map(each -> CacheKey.withoutScheme("//" + each + start))
                 .distinct()
                 .toList();
     }

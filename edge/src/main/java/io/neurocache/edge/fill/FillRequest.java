@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param client the request, and what an upstream may learn of it
  * @param origins those that have the object; null if only peers can have it
  * @param routeIdentity that of its route; 0 for none
- * @param isFromPeer whether another edge sent the request. Further peers are not asked then
+ * @param skipsPeers whether no peer is asked: one has sent the request, or their copies may be
+ *     invalid
  * @param storePolicy what may be stored and for how long it is fresh
  * @param reusePolicy when a stale response may replace an error
  * @param timeout the maximum time until the response begins, over all attempts
@@ -30,7 +31,7 @@ public record FillRequest(
         ClientRequest client,
         @Nullable OriginGroup origins,
         long routeIdentity,
-        boolean isFromPeer,
+        boolean skipsPeers,
         StorePolicy storePolicy,
         ReusePolicy reusePolicy,
         Duration timeout) {
@@ -77,7 +78,7 @@ public record FillRequest(
     FetchRequest toFetch(
             UpstreamRequestBuilder requests, @Nullable ResponseHead stored, boolean usesPeers) {
         RequestHead toOrigin = requests.shared(client, stored);
-        boolean mayAskPeers = stored == null && !isFromPeer && (usesPeers || origins == null);
+        boolean mayAskPeers = stored == null && !skipsPeers && (usesPeers || origins == null);
         return new FetchRequest(
                 key(),
                 routeIdentity,

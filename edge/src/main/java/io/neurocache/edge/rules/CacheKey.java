@@ -4,7 +4,9 @@ import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Creates and interprets the keys of cached objects. There are two namespaces: pages of proxied
@@ -128,6 +130,28 @@ public final class CacheKey {
                 + route
                 + '\n'
                 + String.join("\n", VaryKey.valuesOf(vary.names(), request));
+    }
+
+    /**
+     * Returns a name and, if it is that of a page without a port, the same at each of some ports.
+     * The port is part of a key, but people leave it out.
+     */
+    public static Stream<String> atPorts(String name, Collection<Integer> ports) {
+        int path = isPage(name) ? pathIndex(name) : 0;
+        if (path == 0
+                || name.lastIndexOf(':', path - 1)
+                        > Math.max(name.lastIndexOf(']', path - 1), schemeLength(name))) {
+            return Stream.of(name);
+        }
+        Stream<String> others =
+                ports.stream()
+                        .map(port ->
+                                canonical(
+                                        name.substring(0, path)
+                                                + ":"
+                                                + port
+                                                + name.substring(path)));
+        return Stream.concat(Stream.of(name), others).distinct();
     }
 
     /** Returns a key as bytes, for the slab. */

@@ -306,12 +306,12 @@ public record Freshness(
                 source);
     }
 
-    /** Returns a copy that is stale from now on, as after a soft purge. */
-    public Freshness staleFrom(long nowMillis) {
+    /** Returns a copy that is stale from a time on, as after a soft purge. */
+    public Freshness staleFrom(long millis) {
         return new Freshness(
                 responseTimeMillis,
                 correctedInitialAgeMillis,
-                Math.min(freshnessLifetimeMillis, currentAgeMillis(nowMillis)),
+                Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)),
                 staleWhileRevalidateSeconds,
                 staleIfErrorSeconds,
                 alwaysValidate,

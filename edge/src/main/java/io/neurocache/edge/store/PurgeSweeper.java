@@ -234,7 +234,12 @@ final class PurgeSweeper implements AutoCloseable {
                         || (verdict == Verdict.SOFT_PURGED
                                 && head.provenance() == StoredHead.Provenance.ORIGIN
                                 && store.isIntact(handle)
-                                && variants.markStale(handle, head, key, sweepIndex));
+                                && variants.markStale(
+                                        handle,
+                                        head,
+                                        key,
+                                        sweepIndex,
+                                        head.softPurgeMillis(activePurges, key)));
         if (!isKept && slab.remove(handle)) {
             store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));
             counters.swept.increment();

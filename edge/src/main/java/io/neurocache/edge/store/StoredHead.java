@@ -300,6 +300,11 @@ public final class StoredHead {
                 : activePurges.verdict(asOfIndex, key, encodedTags());
     }
 
+    /** Returns when a response with the verdict {@code SOFT_PURGED} became stale. */
+    public long softPurgeMillis(ActivePurges activePurges, String key) {
+        return activePurges.softPurgeMillis(asOfIndex(), key, encodedTags());
+    }
+
     /** Returns the field lines, decoded by the first call. Confined to one thread. */
     public Fields fields() {
         Fields read = fields;

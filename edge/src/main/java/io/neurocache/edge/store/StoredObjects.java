@@ -3,6 +3,7 @@ package io.neurocache.edge.store;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
@@ -23,6 +24,7 @@ public final class StoredObjects implements AutoCloseable {
     private final SlabPosition position;
     private final PurgeSweeper purgeSweeper;
     private final Scrubber scrubber;
+    private final EdgeClock clock;
 
     /**
      * Creates an instance for the objects of a store, which the caller must close.
@@ -36,6 +38,7 @@ public final class StoredObjects implements AutoCloseable {
             int maxVariants,
             EdgeEnvironment environment) {
         this.store = store;
+        this.clock = environment.clock();
         this.counters = counters;
         this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
         this.variants = new Variants(store, maxVariants, environment);
@@ -81,9 +84,7 @@ public final class StoredObjects implements AutoCloseable {
 
     /** See {@link LocalCache#discardBefore}. */
     public void discardBefore(long index) {
-        Purge everything = new Purge(Purge.Target.ALL, List.of(), false);
-        activePurges.apply(index, everything);
-        apply(index, everything);
+        apply(index, new Purge(Purge.Target.ALL, List.of(), false));
         // It must not stay in the table, where it would also cover the older objects of peers.
         while (activePurges.droppedIndex() < index) {
             purgeSweeper.sweepNow();
@@ -91,13 +92,14 @@ public final class StoredObjects implements AutoCloseable {
     }
 
     /**
-     * Applies a purge after it has been added to {@link ActivePurges}: removes the keys it names.
-     * Takes some microseconds for each key, and a sweep if the table is full.
+     * Applies a purge: adds it to {@link ActivePurges}, and removes the keys it names. Takes some
+     * microseconds for each key, and a sweep if the table is full.
      *
      * @param index of its log entry
      * @return the number of keys found; 0 if the purge does not name keys
      */
     public int apply(long index, Purge purge) {
+        activePurges.apply(index, purge, clock.millis());
         counters.purgesApplied.increment();
         if (!purge.isImmediate()) {
             position.deferred(index);

@@ -194,8 +194,8 @@ public final class Variants {
      * Writes into a response that the purges up to an index have made it stale. Returns false if it
      * is gone or there is no space.
      */
-    boolean markStale(long handle, StoredHead head, String cacheKey, long index) {
-        Freshness stale = head.freshness().staleFrom(environment.clock().millis());
+    boolean markStale(long handle, StoredHead head, String cacheKey, long index, long sinceMillis) {
+        Freshness stale = head.freshness().staleFrom(sinceMillis);
         if (stale.equals(head.freshness())) {
             return true;
         }

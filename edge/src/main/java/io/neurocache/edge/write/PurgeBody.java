@@ -171,6 +171,12 @@ final class PurgeBody {
         if (isTag && !text.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
             throw new InvalidBody("\"tags\" contains an invalid character: use printable ASCII.");
         }
+        if (isTag && (!text.equals(text.strip()) || (text.contains(",") && text.contains(" ")))) {
+            throw new InvalidBody(
+                    "No response can have the tag \""
+                            + printable(text)
+                            + "\": list each tag by itself, without spaces around it.");
+        }
         return text;
     }
 

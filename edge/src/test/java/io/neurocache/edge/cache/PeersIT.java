@@ -302,6 +302,21 @@ class PeersIT {
     }
 
     @Test
+    void aPageThatAPostHasChangedIsNotFetchedFromAPeerBeforeItsPurge() throws Exception {
+        String key = "http://example.com/site/a";
+        EdgeRig requester = edge(other(fetcher(key)));
+        requester.cluster().holdPurges();
+        requester.ask("GET", "example.com", "/site/a");
+        assertTrue(edge(fetcher(key)).ask("GET", "example.com", "/site/a").contains("; hit"));
+        page.set("v2");
+
+        requester.ask("POST", "example.com", "/site/a", "Content-Length: 0");
+
+        String next = requester.ask("GET", "example.com", "/site/a");
+        assertTrue(next.endsWith("v2"), next);
+    }
+
+    @Test
     void aPeerWaitsUntilItHasAppliedThePurge() throws Exception {
         int fetcher = fetcher("site/a");
         int requester = other(fetcher);

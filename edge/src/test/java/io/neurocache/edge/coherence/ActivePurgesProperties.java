@@ -69,7 +69,7 @@ class ActivePurgesProperties {
                 table.finishSweep();
             }
             Purge purge = order(die);
-            table.apply(index, purge);
+            table.apply(index, purge, 0);
             model.all.add(new AppliedPurge(index, purge));
         }
     }

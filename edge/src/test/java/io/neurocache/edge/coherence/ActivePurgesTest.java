@@ -45,7 +45,7 @@ class ActivePurgesTest {
     @ParameterizedTest
     @EnumSource
     void aSoftPurgeMakesOlderObjectsStale(Target target) {
-        table.apply(5, purge(target, true));
+        table.apply(5, purge(target, true), 0);
 
         assertEquals(SOFT_PURGED, ofCovered(4));
         assertEquals(CURRENT, ofCovered(5));
@@ -55,7 +55,7 @@ class ActivePurgesTest {
     @ParameterizedTest
     @EnumSource(names = "KEYS", mode = EnumSource.Mode.EXCLUDE)
     void aHardPurgeCoversOlderObjects(Target target) {
-        table.apply(5, purge(target, false));
+        table.apply(5, purge(target, false), 0);
 
         assertEquals(PURGED, ofCovered(4));
         assertEquals(CURRENT, ofCovered(5));
@@ -64,7 +64,7 @@ class ActivePurgesTest {
 
     @Test
     void aHardPurgeOfKeysIsNotInTheTable() {
-        table.apply(5, purge(Target.KEYS, false));
+        table.apply(5, purge(Target.KEYS, false), 0);
 
         assertEquals(CURRENT, ofCovered(4));
         assertEquals(0, table.last());
@@ -76,7 +76,7 @@ class ActivePurgesTest {
         if (target == Target.ALL) {
             return;
         }
-        table.apply(5, purge(target, true));
+        table.apply(5, purge(target, true), 0);
 
         assertEquals(CURRENT, table.verdict(4, "imh/a", tags("u")));
         assertEquals(CURRENT, table.verdict(4, "img", tags()));
@@ -84,8 +84,8 @@ class ActivePurgesTest {
 
     @Test
     void aTagDoesNotMatchAnEqualKey() {
-        table.apply(5, new Purge(Target.TAGS, List.of("name"), false));
-        table.apply(6, new Purge(Target.KEYS, List.of("other"), true));
+        table.apply(5, new Purge(Target.TAGS, List.of("name"), false), 0);
+        table.apply(6, new Purge(Target.KEYS, List.of("other"), true), 0);
 
         assertEquals(CURRENT, table.verdict(1, "name", tags()));
         assertEquals(CURRENT, table.verdict(1, "key", tags("other")));
@@ -93,9 +93,9 @@ class ActivePurgesTest {
 
     @Test
     void theWorstOfSeveralPurgesCounts() {
-        table.apply(5, purge(Target.TAGS, true));
-        table.apply(6, purge(Target.PREFIX, false));
-        table.apply(7, purge(Target.ALL, true));
+        table.apply(5, purge(Target.TAGS, true), 0);
+        table.apply(6, purge(Target.PREFIX, false), 0);
+        table.apply(7, purge(Target.ALL, true), 0);
 
         assertEquals(PURGED, ofCovered(5));
         assertEquals(SOFT_PURGED, ofCovered(6));
@@ -104,10 +104,10 @@ class ActivePurgesTest {
 
     @Test
     void aLaterSoftPurgeKeepsTheHardOne() {
-        table.apply(5, purge(Target.TAGS, false));
-        table.apply(9, purge(Target.TAGS, true));
-        table.apply(10, purge(Target.PREFIX, false));
-        table.apply(11, purge(Target.PREFIX, true));
+        table.apply(5, purge(Target.TAGS, false), 0);
+        table.apply(9, purge(Target.TAGS, true), 0);
+        table.apply(10, purge(Target.PREFIX, false), 0);
+        table.apply(11, purge(Target.PREFIX, true), 0);
 
         assertEquals(PURGED, ofCovered(4));
         assertEquals(SOFT_PURGED, ofCovered(10));
@@ -115,7 +115,7 @@ class ActivePurgesTest {
 
     private void purgeTags(int from, int to) {
         for (int i = from; i <= to; i++) {
-            table.apply(i, new Purge(Target.TAGS, List.of("t" + i), false));
+            table.apply(i, new Purge(Target.TAGS, List.of("t" + i), false), 0);
         }
     }
 
@@ -161,7 +161,7 @@ class ActivePurgesTest {
         "a/b, //a/, CURRENT"
     })
     void aPrefixCoversBothSchemesAndNoOtherNamespace(String key, String prefix, Verdict expected) {
-        table.apply(1, new Purge(Target.PREFIX, List.of(prefix), false));
+        table.apply(1, new Purge(Target.PREFIX, List.of(prefix), false), 0);
         assertEquals(expected, table.verdict(0, key, tags()));
     }
 
@@ -178,9 +178,9 @@ class ActivePurgesTest {
         for (int i = 0; i < 65; i++) {
             int asOf = index;
             assertEquals(CURRENT, table.verdict(asOf, "k", tags));
-            table.apply(++index, new Purge(Target.TAGS, List.of("m" + i), false));
+            table.apply(++index, new Purge(Target.TAGS, List.of("m" + i), false), 0);
             for (int other = 0; other < between; other++) {
-                table.apply(++index, purge(Target.TAGS, false));
+                table.apply(++index, purge(Target.TAGS, false), 0);
             }
             assertEquals(PURGED, table.verdict(asOf, "k", tags));
             assertEquals(CURRENT, table.verdict(asOf, "k", manyTags(0)));
@@ -199,7 +199,8 @@ class ActivePurgesTest {
                     new Purge(
                             i % 2 == 0 ? Target.TAGS : Target.PREFIX,
                             List.of("p/" + i + "/"),
-                            false));
+                            false),
+                    0);
             assertEquals(CURRENT, large.verdict(0, "p/0/page", tags));
         }
         long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
@@ -230,7 +231,7 @@ class ActivePurgesTest {
                             });
         }
         for (long i = 1; i <= 20_000; i++) {
-            small.apply(i, purgeAt(i));
+            small.apply(i, purgeAt(i), 0);
             applied.set(i);
             if (small.isSweepDue()) {
                 small.beginSweep();

@@ -35,6 +35,7 @@ class NameParserTest {
         "example.com, https://example.com:8443?a, https://example.com:8443/?a",
         "example.com, /Café 1, https://example.com/Caf%C3%A9%201 https://example.com/Caf%c3%a9%201",
         "example.com, /caf%C3%A9, https://example.com/caf%C3%A9",
+        "example.com, /x/../img/./, https://example.com/img/",
         "example.com, example.com/a, https://example.com/a example.com/a",
         "example.com, img/a, img/a https://example.com/img/a",
         "example.com, /cache/a, a https://example.com/cache/a",

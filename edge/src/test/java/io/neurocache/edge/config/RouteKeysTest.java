@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.testing.Rules;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -112,6 +113,21 @@ final class RouteKeysTest {
                 List.of("//a.example/x/", "//www.a.example/x/"),
                 routes.prefixesOf("//www.a.example/x/"));
         assertEquals(List.of("//b.example/x/"), routes.prefixesOf("//b.example/x/"));
+    }
+
+    @Test
+    void aRuleThatLiftsTheTimeAfterALeaseRegistersTheDefault() {
+        Rule all =
+                Rules.of(Glob.of("**"), ORIGIN)
+                        .with(RouteKey.STALE_WHEN_PARTITIONED, Duration.ZERO);
+        Rule images =
+                new Rule(Glob.of("img/**"), Conditions.NONE, Rule.Source.NONE)
+                        .with(RouteKey.LIFT, List.of("stale-when-partitioned"));
+
+        assertEquals(0, new Routes(List.of(all)).longestStaleNanos());
+        assertEquals(
+                Duration.ofHours(1).toNanos(),
+                new Routes(List.of(images, all)).longestStaleNanos());
     }
 
     @Test

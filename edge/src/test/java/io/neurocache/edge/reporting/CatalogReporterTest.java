@@ -112,7 +112,9 @@ class CatalogReporterTest {
         rig.put("img/a", BODY);
         rig.put("b", BODY);
         rig.settle();
-        rig.cluster.activePurges().apply(9, new Purge(Purge.Target.PREFIX, List.of("img/"), false));
+        rig.cluster
+                .activePurges()
+                .apply(9, new Purge(Purge.Target.PREFIX, List.of("img/"), false), 0);
         // As the sweep does, before the key is looked at.
         rig.remove("img/a");
         rig.put("img/b", BODY);

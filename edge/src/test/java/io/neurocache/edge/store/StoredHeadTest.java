@@ -158,14 +158,14 @@ class StoredHeadTest {
     void theVerdictDependsOnIndexTagsAndKey() {
         ActivePurges orders = new ActivePurges(10);
         StoredHead head = StoredHead.of(encode(7, "Cache-Tag", "a"));
-        orders.apply(8, new Purge(Purge.Target.TAGS, List.of("b"), false));
+        orders.apply(8, new Purge(Purge.Target.TAGS, List.of("b"), false), 0);
         assertEquals(Verdict.CURRENT, head.verdict(orders, "k"));
 
-        orders.apply(9, new Purge(Purge.Target.PREFIX, List.of("k"), true));
+        orders.apply(9, new Purge(Purge.Target.PREFIX, List.of("k"), true), 0);
         assertEquals(Verdict.SOFT_PURGED, head.verdict(orders, "k"));
         assertEquals(Verdict.CURRENT, head.verdict(orders, "l"));
 
-        orders.apply(10, new Purge(Purge.Target.TAGS, List.of("a"), false));
+        orders.apply(10, new Purge(Purge.Target.TAGS, List.of("a"), false), 0);
         assertEquals(Verdict.PURGED, head.verdict(orders, "l"));
         assertEquals(
                 Verdict.CURRENT, StoredHead.of(head.withIndex(FRESH, 10)).verdict(orders, "l"));

@@ -50,7 +50,7 @@ public final class FakeCluster implements Cluster {
 
     private synchronized Outcome.Done execute(Purge purge) {
         long next = index + 1;
-        activePurges.apply(next, purge);
+
         int found = executor.applyAsInt(next, purge);
         index = next;
         ordered = next;

@@ -69,7 +69,7 @@ public final class StandaloneCluster implements Cluster {
         lock.lock();
         try {
             long next = index + 1;
-            activePurges.apply(next, purge);
+
             int removed = executor.applyAsInt(next, purge);
             index = next;
             return new Outcome.Done(next, removed > 0);

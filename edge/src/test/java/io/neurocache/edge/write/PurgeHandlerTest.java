@@ -6,15 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
+import io.neurocache.edge.config.Conditions;
+import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -22,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Purges, and their effect on fetches that are in progress. */
 class PurgeHandlerTest {
@@ -116,6 +123,68 @@ class PurgeHandlerTest {
             assertTrue(EdgeRig.status(stale).contains("hit; ttl=-1"), EdgeRig.status(stale));
             assertEquals(2, rig.edge().counters().stored.sum());
             assertEquals("v002", rig.get(PATH).body());
+        }
+    }
+
+    @Test
+    void theTimeForWhichASoftPurgedObjectMayBeServedStartsWithThePurge() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            origin.adds("CDN-Cache-Control: max-age=60, stale-while-revalidate=2\r\n");
+            origin.changes();
+            sweepOnce(rig);
+            rig.get("/cache/requested");
+            rig.get("/cache/swept");
+            rig.cluster().apply(purge(Target.TAGS, true));
+
+            rig.pass(Duration.ofSeconds(3));
+            assertEquals(1, rig.edge().counters().sweeps.sum());
+            assertEquals("v003", rig.get("/cache/requested").body());
+            rig.passUntil(() -> rig.edge().counters().sweeps.sum() == 2, () -> "no sweep");
+            assertEquals("v004", rig.get("/cache/swept").body());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KEYS, //example.com/a?z=1&b=2", "PREFIX, //example.com/a?z=1"})
+    void aPurgeFromAnEdgeWithOtherRulesCoversTheKeysOfThisOne(Target target, String name)
+            throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.origin().address()));
+            rig.edge().activate(new Routes(List.of(rule.with(RouteKey.SORT_QUERY, true))));
+            assertTrue(rig.ask("GET", "example.com", "/a?z=1&b=2").endsWith("v001"));
+
+            rig.cluster().apply(new Purge(target, List.of(name), false));
+            assertTrue(rig.ask("GET", "example.com", "/a?z=1&b=2").endsWith("v002"));
+        }
+    }
+
+    @Test
+    void noOriginCanConfirmAPurge() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.origin().address()));
+            rig.edge().activate(new Routes(List.of(rule.when(Conditions.ofHost("127.0.0.1")))));
+            rig.cluster().cutOff(new Cluster.PendingNode(7, 0, 3_600_000));
+
+            HttpResponse<String> purge = rig.send("POST", "/purge", json(Target.ALL));
+            String status = purge.headers().firstValue("Location").orElseThrow();
+            assertEquals(
+                    202, rig.get(status, "Authorization", "Bearer " + EdgeRig.TOKEN).statusCode());
+            assertEquals("v001", rig.get("/purge/of-the-site").body());
+            // This method is also accepted where all paths belong to the origin.
+            assertTrue(rig.send("PURGE", "/a", "").headers().firstValue("Location").isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" b", "a, b"})
+    void aTagThatNoResponseCanHaveIsRejected(String tag) throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            assertEquals(
+                    400, rig.send("POST", "/purge", "{\"tags\":[\"" + tag + "\"]}").statusCode());
         }
     }
 

@@ -8,7 +8,6 @@ import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.Lease;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.PurgeHistory;
-import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.raft.ByteString;
@@ -24,7 +23,7 @@ public final class CacheUpdates implements CacheListener {
     private static final Logger LOG = LoggerFactory.getLogger(CacheUpdates.class);
 
     private final RaftCluster cluster;
-    private final ActivePurges activePurges;
+
     private final EdgeMembership edgeMembership;
     private final LocalCache cache;
 
@@ -47,7 +46,7 @@ public final class CacheUpdates implements CacheListener {
     /**
      * Creates the listener for a Raft server that starts.
      *
-     * @param cluster gets leases and active purges
+     * @param cluster gets leases and log indexes
      * @param edgeMembership gets the edges of the cluster
      * @param cache gets purges and prefetches
      */
@@ -57,7 +56,7 @@ public final class CacheUpdates implements CacheListener {
             LocalCache cache,
             PurgeListener purgeListener) {
         this.cluster = cluster;
-        this.activePurges = cluster.activePurges();
+
         this.edgeMembership = edgeMembership;
         this.cache = cache;
 
@@ -95,26 +94,20 @@ public final class CacheUpdates implements CacheListener {
                         skippedIndex);
             }
         }
+        cluster.purging(appliedIndex);
         purges.forEachAfter(
                 Math.max(settledIndex, skippedIndex),
-                entry -> apply(entry.index(), purge(entry.purge())));
-        cluster.purgedUpTo(appliedIndex);
+                entry -> cache.apply(entry.index(), purge(entry.purge())));
         applied(appliedIndex);
     }
 
     @Override
     public boolean purged(KvPurge entry) {
         Purge purge = purge(entry.purge());
-        int found = apply(entry.index(), purge);
-        cluster.purgedUpTo(entry.index());
+        cluster.purging(entry.index());
+        int found = cache.apply(entry.index(), purge);
         purgeListener.purged(entry.index(), purge, found);
         return found > 0;
-    }
-
-    /** Applying a purge again after a restart is harmless: it only covers older objects. */
-    private int apply(long index, Purge purge) {
-        activePurges.apply(index, purge);
-        return cache.apply(index, purge);
     }
 
     private static Purge purge(EdgeRequest.Purge purge) {

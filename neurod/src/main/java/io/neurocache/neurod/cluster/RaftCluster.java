@@ -192,8 +192,11 @@ public final class RaftCluster implements Cluster {
 
     // ---- Called by CacheUpdates.
 
-    /** Called after all purges up to an index are active and applied to the slab. */
-    void purgedUpTo(long index) {
+    /**
+     * Called before the purges up to an index are applied. The miss that follows a removal must not
+     * take the object from a peer that has yet to apply them.
+     */
+    void purging(long index) {
         lastPurgeIndex = Math.max(lastPurgeIndex, index);
     }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,18 @@ class CacheUpdatesTest {
 
     private void copy(String from, String to) throws IOException {
         Files.copy(folder.resolve(from), folder.resolve(to), REPLACE_EXISTING);
+    }
+
+    @Test
+    void aMissWhileAPurgeIsAppliedOnlyUsesPeersThatHaveAppliedIt() throws IOException {
+        try (PurgedNode node = start()) {
+            node.store("kept", "t");
+            node.purge("'keys':['a']");
+            PurgedNode.commit(machine, "'keys':['b']");
+            node.updates.restored(machine.appliedIndex(), machine.purges());
+
+            assertEquals(List.of(1L, 2L), node.demandedOfPeers);
+        }
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -45,6 +46,9 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     final RaftCluster cluster;
     final CacheUpdates updates;
     int comparisons;
+
+    /** What a miss would have demanded of a peer while each purge was applied. */
+    final List<Long> demandedOfPeers = new ArrayList<>();
 
     private final EmbeddedChannel time = new EmbeddedChannel();
     private final KvStateMachine machine;
@@ -145,6 +149,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
 
     @Override
     public int apply(long index, Purge purge) {
+        demandedOfPeers.add(cluster.lastPurgeIndex());
         return objects.apply(index, purge);
     }
 

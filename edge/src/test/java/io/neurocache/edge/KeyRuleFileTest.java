@@ -1,0 +1,38 @@
+package io.neurocache.edge;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Glob;
+import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.testing.Rules;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyRuleFileTest {
+    /** A node applies the purges that it has missed before it has routes or listens. */
+    @ParameterizedTest
+    @CsvSource({
+        "//a/p?z&b, //a/p?z&b //a/p?b&z //a:8081/p?z&b //a:8081/p?b&z",
+        "//[::1]/p, //[::1]/p //[::1]:8081/p",
+        "//a:8080/p, //a:8080/p",
+        "//[::1]:8080/p, //[::1]:8080/p",
+        "a.js?z&b, a.js?z&b"
+    })
+    void rulesAndPortsApplyAfterARestart(String name, String stored, @TempDir Path folder) {
+        Rule rule = Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://localhost:1")));
+        KeyRuleFile before = new KeyRuleFile(folder.resolve("keys"));
+        before.remember(new Routes(List.of(rule.with(RouteKey.SORT_QUERY, true))));
+        before.rememberPorts(List.of(443, 8081));
+
+        Purge purge = new KeyRuleFile(folder.resolve("keys")).asStored(Purge.key(name));
+
+        assertEquals(stored, String.join(" ", purge.names()));
+    }
+}
