@@ -33,6 +33,7 @@ final class CacheCoordinator {
     private final PendingPurges pendingPurges = new PendingPurges(leases);
     private final @Nullable LeaseRenewer leaseRenewer;
     private final LeaderRequests leaderRequests;
+    private long reportedEdgesVersion;
 
     /**
      * Creates a coordinator.
@@ -84,6 +85,7 @@ final class CacheCoordinator {
 
     /** Reports the edges of all members to the cache, after one of them or the members changed. */
     void edgesChanged(KvStateMachine kv) {
+        reportedEdgesVersion = kv.edgesVersion();
         if (cache != null) {
             cache.edgesChanged(
                     kv.edges().stream()
@@ -100,8 +102,11 @@ final class CacheCoordinator {
         }
     }
 
-    /** Reports the applied index to the cache. */
+    /** Reports the applied index to the cache, and the edges if entries have changed them. */
     void applied(KvStateMachine kv) {
+        if (kv.edgesVersion() != reportedEdgesVersion) {
+            edgesChanged(kv);
+        }
         if (cache != null) {
             cache.applied(kv.appliedIndex());
             cache.configChanged(kv.configIndex());

@@ -385,7 +385,7 @@ final class RequestHandler implements ReplicatedState.Listener {
             // Complete only when every edge has applied it.
             case KvResult.Purged purged -> caches.purged(entry, purged, own, driver.nanoTime());
             case KvResult.Registered _ -> caches.holdersChanged(state.kv(), driver.nanoTime());
-            case KvResult.Announced _ -> caches.edgesChanged(state.kv());
+
             case KvResult.Prefetch(long _, EdgeRequest.Prefetch prefetch) ->
                     caches.prefetch(prefetch);
             default -> {}

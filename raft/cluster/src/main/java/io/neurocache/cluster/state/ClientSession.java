@@ -90,10 +90,7 @@ final class ClientSession {
                     case KvResult.CasFailed(Content.Value(ByteString actual)) ->
                             keepActual(seq, actual);
                     case KvResult.CasFailedWithoutValue() -> CAS_FAILED_BEFORE;
-                    case KvResult.Purged _,
-                            KvResult.Announced _,
-                            KvResult.Registered _,
-                            KvResult.Prefetch _ ->
+                    case KvResult.Purged _, KvResult.Registered _, KvResult.Prefetch _ ->
                             throw new IllegalArgumentException(
                                     "idempotent operations have no session");
                     case KvResult.Rejected _ ->

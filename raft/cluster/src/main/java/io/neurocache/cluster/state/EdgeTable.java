@@ -28,6 +28,8 @@ final class EdgeTable {
     /** By member. One that was removed stays until its time is over, as it may still serve. */
     private final Map<Integer, LeaseHolder> holders = new TreeMap<>();
 
+    private long version;
+
     /** A member's announcement and its log index. */
     record Announcement(long index, KnownEdge edge) {}
 
@@ -48,6 +50,7 @@ final class EdgeTable {
     }
 
     void put(long index, KnownEdge edge) {
+        version++;
         edges.put(edge.member(), new Announcement(index, edge));
         if (edges.size() > MAX_EDGES) {
             edges.values().remove(oldest());
@@ -56,6 +59,7 @@ final class EdgeTable {
 
     /** Drops the edges of members that have left the cluster. */
     void removeDeparted(Configuration before, Configuration now) {
+        version++;
         edges.keySet().removeIf(member -> before.contains(member) && !now.contains(member));
         if (now.all().isEmpty()) {
             // The data becomes that of a new cluster.
@@ -114,12 +118,18 @@ final class EdgeTable {
         return oldest;
     }
 
+    /** Returns a number that changes whenever the announcements may have changed. */
+    long version() {
+        return version;
+    }
+
     /** Returns a copy of all announcements, ordered by member id. */
     List<Announcement> list() {
         return List.copyOf(edges.values());
     }
 
     void clear() {
+        version++;
         holders.clear();
         edges.clear();
     }

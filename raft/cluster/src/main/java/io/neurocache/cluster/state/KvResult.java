@@ -33,9 +33,6 @@ public sealed interface KvResult {
      */
     record Purged(long index, EdgeRequest.Purge purge) implements KvResult {}
 
-    /** An edge's address, keys or drain state have changed. */
-    record Announced(long index) implements KvResult {}
-
     /** The nodes that may hold leases have changed. */
     record Registered(long index) implements KvResult {}
 
@@ -58,7 +55,7 @@ public sealed interface KvResult {
             // Only edges know whether they held an object. The server asks them before it replies.
             case Purged(long index, var _) -> new Reply.Purged(index, false, List.of());
             case Registered(long index) -> new Reply.Written(index);
-            case Announced(long index) -> new Reply.Written(index);
+
             case Prefetch(long index, var _) -> new Reply.Written(index);
             case Rejected(ErrorCode code, String message) -> new Reply.Failed(code, message);
         };

@@ -196,6 +196,11 @@ public final class KvStateMachine {
         return edges.holder(member);
     }
 
+    /** Returns a number that changes whenever {@link #edges} may have changed. */
+    public long edgesVersion() {
+        return edges.version();
+    }
+
     /** Returns the announced edges, ordered by member id. */
     public List<KnownEdge> edges() {
         return edges.list().stream().map(EdgeTable.Announcement::edge).toList();
@@ -277,11 +282,11 @@ public final class KvStateMachine {
             case EdgeRequest.Supersede supersede -> supersedeOnce(index, supersede);
             case EdgeRequest.Announce announce -> {
                 edges.put(index, announce.identity());
-                yield new KvResult.Announced(index);
+                yield new KvResult.Written(index);
             }
             case EdgeRequest.Drain drain ->
                     edges.drain(index, drain.member(), drain.isDrained())
-                            ? new KvResult.Announced(index)
+                            ? new KvResult.Written(index)
                             : new KvResult.Rejected(
                                     ErrorCode.NOT_FOUND,
                                     "the edge of n" + drain.member() + " has not announced itself");

@@ -191,10 +191,7 @@ public final class SnapshotWriter {
             case KvResult.CasFailed(Content.Value(var actual)) ->
                     JsonText.value(line, "actual", "encoding", actual);
             case KvResult.CasFailedWithoutValue() -> line.ascii(",\"casFailed\":true");
-            case KvResult.Purged _,
-                    KvResult.Announced _,
-                    KvResult.Registered _,
-                    KvResult.Prefetch _ ->
+            case KvResult.Purged _, KvResult.Registered _, KvResult.Prefetch _ ->
                     throw new IllegalStateException("idempotent operations have no session");
             case KvResult.Rejected _ ->
                     throw new IllegalStateException("rejected writes are not recorded");

@@ -6,21 +6,31 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.protocol.EdgeIdentity;
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.cluster.state.KvPurge;
+import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.cluster.state.PurgeHistory;
+import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.sim.Application;
 import io.neurocache.raft.sim.LifePlan;
 import io.neurocache.raft.sim.TestCluster;
+import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Regression tests for errors that the edge simulation found. */
@@ -29,6 +39,7 @@ class CacheCoordinatorTest {
     private static final long SECOND_MICROS = 1_000_000;
 
     private final Map<Integer, RaftNode> nodes = new TreeMap<>();
+    private final Cache cache = new Cache();
     private final List<Request> asked = new ArrayList<>();
     private final TestCluster cluster = new TestCluster(plan(), _ -> new Nodes(), null);
 
@@ -61,6 +72,37 @@ class CacheCoordinatorTest {
         }
     }
 
+    private static final class Cache implements CacheListener {
+        private List<KnownEdge> edges = List.of();
+
+        @Override
+        public void edgesChanged(List<KnownEdge> known) {
+            edges = known;
+        }
+
+        @Override
+        public void restored(long appliedIndex, PurgeHistory purges) {}
+
+        @Override
+        public boolean purged(KvPurge purge) {
+            return false;
+        }
+
+        @Override
+        public void prefetch(List<ByteString> keys) {}
+
+        @Override
+        public void applied(long index) {}
+
+        @Override
+        public long staleNanos() {
+            return 0;
+        }
+
+        @Override
+        public void leaseChanged(Lease lease) {}
+    }
+
     private CacheCoordinator coordinator(RaftNode node, long nowNanos) {
         LeaderRequests.Transport way =
                 new LeaderRequests.Transport() {
@@ -76,7 +118,7 @@ class CacheCoordinatorTest {
                     }
                 };
         return new CacheCoordinator(
-                ClusterServerConfig.LEASE, node, null, new MemoryLeaseStore(), way, nowNanos);
+                ClusterServerConfig.LEASE, node, cache, new MemoryLeaseStore(), way, nowNanos);
     }
 
     private RaftNode leader() {
@@ -96,6 +138,30 @@ class CacheCoordinatorTest {
         Reply reply =
                 coordinator.handleLease(new LeaseRequest.Renew(1, 2, 1, last + 1, List.of()), 1);
         assertEquals(ErrorCode.INVALID_REQUEST, assertInstanceOf(Reply.Failed.class, reply).code());
+    }
+
+    /** Otherwise that edge would not announce itself again, and its peers would reject it. */
+    @Test
+    void reportsTheRemovalOfAnEdgeThatTheLogHasAlreadyAddedAgain() {
+        RaftNode node = leader();
+        CacheCoordinator coordinator = coordinator(node, 0);
+        KvStateMachine kv = SmallMachines.at(1 << 20, ByteString.EMPTY);
+        ByteString key = ByteString.wrap(new byte[EdgeIdentity.FINGERPRINT_BYTES]);
+        ByteSink announce = new ByteSink();
+        new EdgeRequest.Announce(1, new EdgeIdentity(2, "n2:8080", List.of(key), false))
+                .write(announce);
+        kv.reconfigure(1, node.configuration());
+        kv.apply(2, ByteString.wrap(announce.array(), 0, announce.length()));
+        coordinator.applied(kv);
+        assertEquals(1, cache.edges.size());
+
+        kv.reconfigure(
+                3,
+                new Configuration(new TreeSet<>(List.of(1, 3)), new TreeSet<>(), new TreeSet<>()));
+        kv.reconfigure(4, node.configuration());
+        coordinator.applied(kv);
+
+        assertEquals(List.of(), cache.edges);
     }
 
     @Test
