@@ -1,167 +1,171 @@
 package io.neurocache.neurod.sim;
 
-import io.neurocache.cluster.state.PurgeHistory;
-import io.neurocache.raft.sim.Mutant;
+import io.neurocache.cluster.sim.ServerLife;
+import io.neurocache.cluster.sim.SimulatedBug;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** Bugs in the main code that the simulation of whole nodes must find. */
-enum NodeBug {
+@SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
+enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            636,
+            25304,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
             "cluster.appliedIndex()"),
     PURGED_RESPONSE_IS_SHARED(
-            34,
+            786,
             NodeBug::isStrict,
             "edge/fill/FillDelivery.java",
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            8,
+            443,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            16,
+            295,
             NodeBug::keepsObjects,
             "edge/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
             "false"),
     COPY_GETS_A_LATER_INDEX(
-            12,
+            1277,
             NodeBug::isStrict,
             "edge/fill/Fill.java",
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            310,
+            4655,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            209,
+            7023,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            209,
+            7023,
             NodeBug::hasShortHistory,
             "neurod/cluster/CacheUpdates.java",
             "[skippedIndex > settledIndex]",
             "false"),
     UNLEASED_RESPONSE_IS_VALIDATED(
-            29,
+            858,
             NodeBug::hasPartitions,
             "edge/fill/Fill.java",
             "[request.mayReuse(cluster, purgeGuard.index())]",
             "true"),
     HIT_WITHOUT_A_LEASE(
-            29,
+            858,
             NodeBug::hasPartitions,
             "edge/cache/Lookup.java",
             "boolean isCovered = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
-            68, NodeBug::hasPartitions, "edge/fill/ActiveFills.java", "if ([mayJoin] ||", "true"),
+            858, NodeBug::hasPartitions, "edge/fill/ActiveFills.java", "if ([mayJoin] ||", "true"),
     RESPONSE_IS_DATED_WHEN_IT_ARRIVES(
-            11,
+            696,
             NodeBug::isStrict,
             "edge/store/PurgeGuard.java",
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            34,
+            696,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.isCurrent()])",
             "false"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            106,
+            696,
             NodeBug::hasRestarts,
             "neurod/cluster/CacheUpdates.java",
             "[Math.max(settledIndex, skippedIndex)]",
             "appliedIndex"),
+    OLDER_SLAB_IS_TRUSTED(
+            696,
+            NodeBug::hasOldSlabs,
+            "edge/store/SlabPosition.java",
+            "[Math.min(checkpoint(), appliedIndex)]",
+            "appliedIndex"),
     LEASE_DOES_NOT_END(
-            62,
+            858,
             NodeBug::hasPartitions,
             "cluster/server/Lease.java",
             "[nowNanos - endNanos] <",
             "askedNanos - endNanos"),
     LEASE_STARTS_AT_THE_GRANT(
-            68,
+            858,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
             "new Lease(nowNanos, nowNanos + leaseNanos, granted.staleNanos(), granted.index())"),
     GRANT_WITHOUT_A_HEARTBEAT_ROUND(
-            68,
+            858,
             NodeBug::hasPartitions,
             "cluster/server/RequestHandler.java",
             "[driver.readLazily(pendingRequest);]",
             "pendingRequest.confirmed(driver.node().commitIndex());"),
     NEW_LEADER_DOES_NOT_WAIT(
-            310,
-            NodeBug::hasLongLeases,
+            30149,
+            plan -> hasPartitions(plan) && plan.leaseMillis() > 800,
             "cluster/server/LeaseTable.java",
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            34,
+            858,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",
             "commitIndex"),
     TIME_AFTER_A_LEASE_IS_IGNORED(
-            17,
+            2,
             NodePlan::servesCutOffForever,
             "cluster/server/LeaseTable.java",
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PURGE_IS_CONFIRMED_AT_COMMIT(
-            199,
+            4655,
             NodeBug::hasLongLeases,
             "cluster/server/LeaseTable.java",
             "[each.acknowledged < index && all > 0]",
             "false");
 
-    /** A seed that finds it. */
-    final long seed;
+    private final long seed;
+    private final Predicate<NodePlan> suits;
+    private final Place place;
 
-    /** The runs in which it is worth searching for a new seed. */
-    @SuppressWarnings("ImmutableEnumChecker") // a function without state
-    final Predicate<NodePlan> suits;
-
-    private final String file;
-    private final String text;
-    private final String wrong;
-
-    /**
-     * Describes a bug.
-     *
-     * @param text a piece of the file, with an expression or a statement in square brackets
-     * @param wrong replaces what is in the brackets
-     */
     NodeBug(long seed, Predicate<NodePlan> suits, String file, String text, String wrong) {
         this.seed = seed;
         this.suits = suits;
-        this.file = file;
-        this.text = text;
-        this.wrong = wrong;
+        this.place = new Place(file, text, wrong);
     }
 
-    /** Returns the edit after which the code has this bug while a condition holds. */
-    Mutant.Edit edit(String condition) {
-        String[] parts = text.split("[\\[\\]]", -1);
-        String choice = parts[1].endsWith(";") ? "if (%s) { %s } else { %s }" : "(%s ? %s : %s)";
-        return new Mutant.Edit(
-                file,
-                String.join("", parts),
-                parts[0] + choice.formatted(condition, wrong, parts[1]) + parts[2]);
+    @Override
+    public List<Place> places() {
+        return List.of(place);
+    }
+
+    @Override
+    public long seed() {
+        return seed;
+    }
+
+    @Override
+    public boolean suits(long candidate) {
+        NodePlan plan = NodePlan.of(candidate);
+        return plan.tuning().slowdown() > 1 && ServerLife.isPlain(candidate) && suits.test(plan);
+    }
+
+    @Override
+    public void run(long candidate) {
+        NodeLife.live(candidate, null);
     }
 
     /** Returns whether purges are confirmed soon although a node is cut off. */
@@ -198,7 +202,11 @@ enum NodeBug {
         return isStrict(plan) && plan.focus() == NodePlan.Focus.RESTARTS;
     }
 
+    private static boolean hasOldSlabs(NodePlan plan) {
+        return hasRestarts(plan) && plan.oldSlabPermille() > 500;
+    }
+
     private static boolean hasShortHistory(NodePlan plan) {
-        return hasRestarts(plan) && plan.tuning().purgeHistoryBytes() < PurgeHistory.MAX_BYTES;
+        return hasOldSlabs(plan) && plan.tuning().purgeHistoryBytes() < 400;
     }
 }

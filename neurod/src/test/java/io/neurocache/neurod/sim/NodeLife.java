@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -80,23 +81,39 @@ final class NodeLife implements Edges {
         world().trace(plan.toString());
     }
 
-    /**
-     * Runs the simulation of a seed; throws if a rule is broken.
-     *
-     * @param counts to which it adds how often things happened
-     */
-    static ServerLife.Outcome live(
-            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
-        try {
-            Path directory = Files.createTempDirectory(SCRATCH, "slabs");
+    /** Runs the simulation of a seed; throws if a rule is broken. */
+    static ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
+        try (Series series = new Series()) {
+            return series.live(seed, tracer);
+        }
+    }
+
+    /** Runs that use the same slab files, one after the other. */
+    static final class Series implements AutoCloseable {
+        /** How often things have happened. */
+        final Map<String, Long> counts = new TreeMap<>();
+
+        private final Path directory;
+
+        Series() {
             try {
-                return ServerLife.live(
-                        seed, life -> new NodeLife(life, seed, directory, counts), tracer);
-            } finally {
-                ServerLife.delete(directory);
+                directory = Files.createTempDirectory(SCRATCH, "slabs");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        }
+
+        ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
+            ServerLife.Outcome outcome =
+                    ServerLife.live(
+                            seed, life -> new NodeLife(life, seed, directory, counts), tracer);
+            counts.merge("events", outcome.events(), Long::sum);
+            return outcome;
+        }
+
+        @Override
+        public void close() {
+            unchecked(() -> ServerLife.delete(directory));
         }
     }
 
@@ -117,9 +134,16 @@ final class NodeLife implements Edges {
 
     @Override
     public CacheListener started(int id, SimulatedServer server) {
-        SlabDisk disk =
-                disks.computeIfAbsent(
-                        id, _ -> new SlabDisk(directory.resolve("slab" + id), random));
+        if (!disks.containsKey(id)) {
+            unchecked(() -> disks.put(id, new SlabDisk(directory.resolve("slab" + id), random)));
+        }
+        SlabDisk disk = disks.get(id);
+        if (disk.hasBackup() && random.chance(plan.oldSlabPermille())) {
+            world().trace("n" + id + " has an older slab");
+            count("older slabs");
+            mayLoseUploads();
+            unchecked(disk::restoreBackup);
+        }
         unchecked(() -> edges.put(id, new SimEdge(this, id, server.access(), disk)));
         return Objects.requireNonNull(edge(id)).listener();
     }
@@ -135,6 +159,7 @@ final class NodeLife implements Edges {
             counts.merge("validated", counters.revalidated.sum(), Long::sum);
             counts.merge("from peers", counters.peerFills.sum(), Long::sum);
             unchecked(() -> edge.end(isClean));
+            backUpSometimes(id);
         }
     }
 
@@ -183,12 +208,26 @@ final class NodeLife implements Edges {
     @Override
     public void startClients() {
         traffic.start();
+        backUpLater();
         troubles =
                 new LeaseTroubles(
                         life,
                         SimRandom.of(plan.seed(), TROUBLE_STREAM),
                         plan.focus().faults,
                         plan.faultMillis());
+    }
+
+    private void backUpLater() {
+        if (plan.oldSlabPermille() > 0 && !isCalm) {
+            edges.keySet().forEach(this::backUpSometimes);
+            world().after(random.between(1, 2_000) * World.MILLI, this::backUpLater);
+        }
+    }
+
+    private void backUpSometimes(int id) {
+        if (plan.oldSlabPermille() > 0 && random.chance(300)) {
+            unchecked(disks.get(id)::backUp);
+        }
     }
 
     @Override
@@ -368,6 +407,10 @@ origins:
 
     SimHost host(int id) {
         return life.host(id);
+    }
+
+    int voters() {
+        return life.voters();
     }
 
     int maxId() {

@@ -24,6 +24,7 @@ import java.util.List;
  * @param faultMillis the mean time between two faults that are aimed at leases
  * @param stallPermille how often a thread stops for a while when it reads the clock
  * @param evictPermille how often a new object evicts another one
+ * @param oldSlabPermille how often a process starts with an older copy of its slab
  */
 record NodePlan(
         long seed,
@@ -40,7 +41,8 @@ record NodePlan(
         int originMillis,
         int faultMillis,
         int stallPermille,
-        int evictPermille) {
+        int evictPermille,
+        int oldSlabPermille) {
     private static final int STREAM = 1_001;
     private static final int HOUR_MILLIS = 3_600_000;
 
@@ -61,8 +63,13 @@ record NodePlan(
                 Fault.SNAPSHOT_AND_RESTART,
                 Fault.SNAPSHOT_AND_RESTART,
                 Fault.MISS_A_SNAPSHOT,
-                Fault.STOP),
-        MEMBERS(Fault.REMOVE_UNNOTICED, Fault.CHANGE_TWICE, Fault.CHANGE_AND_DISRUPT_LEADER);
+                Fault.STOP,
+                Fault.FENCE),
+        MEMBERS(
+                Fault.REMOVE_UNNOTICED,
+                Fault.CHANGE_TWICE,
+                Fault.CHANGE_AND_DISRUPT_LEADER,
+                Fault.FENCE);
 
         @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list of constants
         final List<Fault> faults;
@@ -98,7 +105,8 @@ record NodePlan(
                 random.chance(400) ? random.between(20, 200) : random.between(1, 10),
                 random.between(500, 2_500),
                 random.chance(600) ? random.between(1, 10) : 0,
-                random.chance(500) ? random.between(10, 300) : 0);
+                random.chance(500) ? random.between(10, 300) : 0,
+                random.chance(300) ? random.between(200, 800) : 0);
     }
 
     int leaseMillis() {

@@ -8,8 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -21,17 +20,19 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class NodeSimulationSoak {
     private static final int REPORTED_LIVES = 1_000;
 
+    @AutoClose private final NodeLife.Series series = new NodeLife.Series();
+
     @Test
     void noRunBreaksARule() {
         long from = Long.getLong("sim.from", 1);
         long lives = Long.getLong("sim.lives", REPORTED_LIVES);
-        Map<String, Long> counts = new TreeMap<>();
+
         List<Long> failed = new ArrayList<>();
         long cpuBefore = cpuNanos();
         for (long done = 1; done <= lives; done++) {
             long seed = from + done - 1;
             try {
-                counts.merge("events", NodeLife.live(seed, counts, null).events(), Long::sum);
+                series.live(seed, null);
             } catch (AssertionError | RuntimeException e) {
                 failed.add(seed);
                 System.out.println(
@@ -46,7 +47,7 @@ class NodeSimulationSoak {
             if (done % REPORTED_LIVES == 0 || done == lives) {
                 System.out.printf(
                         "%d runs, %d violations, %.1f runs per CPU second, %s%n",
-                        done, failed.size(), done * 1e9 / (cpuNanos() - cpuBefore), counts);
+                        done, failed.size(), done * 1e9 / (cpuNanos() - cpuBefore), series.counts);
             }
         }
         assertEquals(List.of(), failed, "these seeds break a rule");

@@ -2,7 +2,6 @@ package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.sim.ServerLife;
 import io.neurocache.cluster.sim.SimulationSeries;
-import java.util.HashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +13,6 @@ class NodeSimulationTest extends SimulationSeries {
 
     @Override
     protected ServerLife.Outcome run(long seed, @Nullable Consumer<String> tracer) {
-        return NodeLife.live(seed, new HashMap<>(), tracer);
+        return NodeLife.live(seed, tracer);
     }
 }

@@ -3,12 +3,17 @@ package io.neurocache.neurod.sim;
 import io.neurocache.base.Check;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.slab.Reclaimer;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +24,12 @@ final class SlabDisk {
     private static final int BLOCK_BYTES = 4096;
 
     /** The slab fills its file from the start, and a run stores little. */
-    private static final int USED_BYTES = 2 << 20;
+    private static final int USED_BYTES = 1 << 20;
+
+    private static final MemorySegment UNUSED = MemorySegment.ofArray(new byte[BLOCK_BYTES]);
+
+    /** The start of an empty slab. */
+    private static byte @Nullable [] empty;
 
     private final Path directory;
     private final SimRandom random;
@@ -27,11 +37,28 @@ final class SlabDisk {
     /** The start of the file as it is on the disk; null if that is the same as in memory. */
     private byte @Nullable [] synced;
 
+    /** The start of the file at an earlier time. */
+    private byte @Nullable [] backup;
+
     private boolean isAbandoned;
 
-    SlabDisk(Path directory, SimRandom random) {
+    /**
+     * Creates an empty slab. It overwrites that of an earlier run, which is faster than a new file.
+     */
+    SlabDisk(Path directory, SimRandom random) throws IOException {
         this.directory = directory;
         this.random = random;
+        if (!Files.exists(file())) {
+            Slab.open(SlabConfig.of(file(), SlabConfig.MIN_SIZE_BYTES), Reclaimer.NEVER).close();
+        }
+        write(empty(this));
+    }
+
+    private static byte[] empty(SlabDisk created) throws IOException {
+        if (empty == null) {
+            empty = created.read(USED_BYTES);
+        }
+        return empty;
     }
 
     Path file() {
@@ -52,6 +79,10 @@ final class SlabDisk {
 
     /** Writes the start of the mapped file, or all of it, to disk. */
     void sync(MemorySegment start) {
+        Check.state(
+                start.byteSize() < USED_BYTES
+                        || start.asSlice(USED_BYTES, BLOCK_BYTES).mismatch(UNUSED) < 0,
+                "the slab uses more of its file than is simulated");
         if (synced != null && !isAbandoned) {
             MemorySegment.copy(
                     start,
@@ -68,9 +99,22 @@ final class SlabDisk {
         isAbandoned = true;
         edge.close();
         isAbandoned = false;
-        try (FileChannel file = FileChannel.open(file(), StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(superblock), 0);
-        }
+        write(superblock);
+    }
+
+    /** Copies the file, whether it is open or not. */
+    void backUp() throws IOException {
+        backup = read(USED_BYTES);
+    }
+
+    boolean hasBackup() {
+        return backup != null;
+    }
+
+    /** Replaces the closed file by its last copy. */
+    void restoreBackup() throws IOException {
+        write(Objects.requireNonNull(backup));
+        synced = null;
     }
 
     /** Undoes the latest changes to all blocks, to some or to none. */
@@ -86,10 +130,14 @@ final class SlabDisk {
                 System.arraycopy(synced, at, blocks, at, BLOCK_BYTES);
             }
         }
-        try (FileChannel file = FileChannel.open(file(), StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(blocks), 0);
-        }
+        write(blocks);
         synced = null;
+    }
+
+    private void write(byte[] start) throws IOException {
+        try (FileChannel file = FileChannel.open(file(), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(start), 0);
+        }
     }
 
     private byte[] read(int bytes) throws IOException {

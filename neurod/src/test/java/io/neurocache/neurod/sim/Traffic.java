@@ -89,7 +89,7 @@ final class Traffic {
 
     private int anyNode() {
         int node = random.between(1, life.maxId());
-        return life.edge(node) != null ? node : random.between(1, 3);
+        return life.edge(node) != null ? node : random.between(1, life.voters());
     }
 
     private Key anyPage() {

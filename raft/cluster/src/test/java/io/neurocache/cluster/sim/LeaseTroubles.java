@@ -1,10 +1,13 @@
 package io.neurocache.cluster.sim;
 
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Injects faults that are aimed at leases: partitions, pauses and crashes of a node for about the
@@ -15,11 +18,14 @@ public final class LeaseTroubles {
     /** Two clocks may differ by 1 % (docs/internals/decisions/0009). */
     private static final int MAX_SKEW_PERMILLE = 5;
 
+    private static final int FENCE_TIMEOUT_MILLIS = 1_000;
+
     private final ServerLife life;
     private final World world;
     private final SimRandom random;
     private final List<Fault> faults;
     private final int leaseMillis;
+    private @Nullable Fence fence;
     private boolean isOver;
     private long lastId;
 
@@ -39,6 +45,7 @@ public final class LeaseTroubles {
         SNAPSHOT_AND_RESTART,
         MISS_A_SNAPSHOT,
         STOP,
+        FENCE,
         DRIFT,
         CLOCKS_APART,
         REMOVE_UNNOTICED,
@@ -64,6 +71,9 @@ public final class LeaseTroubles {
     /** Injects no further faults. {@link Troubles#stop} ends the present ones. */
     public void stop() {
         isOver = true;
+        if (fence != null) {
+            fence.lost();
+        }
     }
 
     private void next(int everyMillis) {
@@ -134,6 +144,7 @@ public final class LeaseTroubles {
                 after(3 * leaseMillis + 100, node::start);
             }
             case STOP -> node.restartGracefully();
+            case FENCE -> fence(node, leader);
             case DRIFT -> node.drift(random.between(-MAX_SKEW_PERMILLE, MAX_SKEW_PERMILLE));
             case CLOCKS_APART -> {
                 node.drift(-MAX_SKEW_PERMILLE);
@@ -146,6 +157,55 @@ public final class LeaseTroubles {
                 within(10, () -> disrupt(leader));
             }
             case CHANGE_TWICE -> changeTwice(life.host(random.between(1, life.maxId())), node);
+        }
+    }
+
+    private void fence(SimHost node, SimHost leader) {
+        if (fence == null && node != leader) {
+            fence = new Fence(node, leader);
+            after(FENCE_TIMEOUT_MILLIS, fence::lost);
+        }
+    }
+
+    /**
+     * Fences a dead node. No guarantee holds if the request takes effect after the node is back. So
+     * the node stays down until there is a reply, or the process that got the request is gone.
+     */
+    private final class Fence implements ClientSocket.Listener {
+        private final SimHost node;
+        private final SimHost leader;
+        private final ClientSocket socket;
+
+        Fence(SimHost node, SimHost leader) {
+            this.node = node;
+            this.leader = leader;
+            if (random.nextBoolean()) {
+                node.losePower();
+            }
+            node.keepDown();
+            socket = new ClientSocket(life.network(), leader.id(), this);
+            socket.send(new LeaseRequest.Fence(++lastId, node.id()));
+        }
+
+        @Override
+        public void replied(ReplyFrame frame) {
+            world.trace("the fence of n" + node.id() + " gets " + frame.reply());
+            end();
+        }
+
+        @Override
+        public void lost() {
+            if (fence == this) {
+                end();
+                kill(leader, leaseMillis);
+            }
+        }
+
+        private void end() {
+            fence = null;
+            socket.close();
+            node.release();
+            within(3 * leaseMillis, node::start);
         }
     }
 

@@ -1,123 +1,176 @@
 package io.neurocache.cluster.sim;
 
-import io.neurocache.raft.sim.Mutant.Edit;
 import java.util.List;
+import java.util.function.Predicate;
 
-/**
- * Faults that were once in the servers around the Raft core, each with the first seed that finds
- * it. A build starts its search there.
- */
-enum ServerBug {
+/** Bugs that were once in the servers around the Raft core. */
+@SuppressWarnings("ImmutableEnumChecker") // a function without state, and an unmodifiable list
+enum ServerBug implements SimulatedBug {
     CHANGE_BUILT_FROM_ONE_IN_PROGRESS(
-            129,
-            edit(
+            3348,
+            ServerBug::hasBusyOperator,
+            new Place(
                     "raft/server/MemberChanges.java",
-                    "return node.configuration().withoutOutgoing();",
-                    "return node.configuration();")),
+                    "return [node.configuration().withoutOutgoing()];",
+                    "node.configuration()")),
     OWN_REQUEST_SERVED_DURING_A_STEP(
             1,
-            edit(
+            _ -> true,
+            new Place(
                     "cluster/server/RequestHandler.java",
-                    "driver.execute(() -> serve(leader, request, command));",
+                    "[driver.execute(() -> serve(leader, request, command));]",
                     "serve(leader, request, command);")),
     SILENT_CONNECTION_KEPT(
-            24,
-            edit(
+            103,
+            plan -> plan.cutSeconds() > 25,
+            new Place(
                     "raft/transport/PeerLink.java",
-                    "if (unansweredHellos == MAX_UNANSWERED_HELLOS) {",
-                    "if (unansweredHellos < 0) {")),
+                    "if ([unansweredHellos == MAX_UNANSWERED_HELLOS]) {",
+                    "false")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            122,
-            edit(
+            723,
+            ServerBug::interruptsSnapshots,
+            new Place(
                     "raft/SnapshotReceiver.java",
-                    "boolean wasWriting = isWriting; isWriting = false; if (!wasWriting || transfer"
-                            + " == null) { return; }",
+                    "boolean wasWriting = isWriting; [isWriting = false;]",
                     "if (!isWriting || transfer == null || event.nextOffset() != writingTo) {"
                             + " return; } isWriting = false;")),
     ENTRIES_ON_DISK_BEFORE_THEIR_TERM(
-            0,
-            edit(
+            338,
+            plan -> plan.hidesElections() && plan.isMostlyUp(),
+            new Place(
                     "raft/store/LogWriter.java",
-                    "if (!hardState.equals(state.content().hardState())) {",
-                    "if (false) {"),
-            edit(
+                    "if ([!hardState.equals(state.content().hardState())]) {",
+                    "false"),
+            new Place(
                     "raft/store/LogWriter.java",
-                    "appender.flush();",
+                    "[appender.flush();]",
                     "appender.flush(); if (!hardState.equals(state.content().hardState())) {"
                             + " untilSpaceIsAvailable(() -> state.keep(hardState)); }"),
-            edit(
+            new Place(
                     "raft/store/StorageOpening.java",
-                    "adoptTerm(state, view.term(view.lastIndex()));",
+                    "[adoptTerm(state, view.term(view.lastIndex()));]",
                     "")),
     TRUNCATED_WRITE_REPORTED_AS_REJECTED(
-            122,
-            edit(
+            28,
+            ServerPlan::hasFigureEight,
+            new Place(
                     "raft/server/PendingWrites.java",
-                    "waiting.removeLast().proposal().failed(NOT_CONFIRMED);",
-                    "waiting.removeLast().proposal().failed(REPLACED);")),
+                    "waiting.removeLast().proposal().failed([NOT_CONFIRMED]);",
+                    "REPLACED")),
     KEPT_KEYS_WITHOUT_A_CHECKSUM(
-            428, edit("cluster/btree/Header.java", "page < pageCount;", "page < 1;")),
+            56,
+            ServerBug::restoresOneOfThree,
+            new Place("cluster/btree/Header.java", "page < [pageCount];", "1")),
     VOTER_WITHOUT_ITS_DISK(
-            64,
-            edit(
+            23,
+            plan -> plan.losesDisk() && plan.voters() == 3,
+            new Place(
                     "raft/server/Peers.java",
-                    "if (node.hasLostDisk(connected(hello))) {",
-                    "if (from < 0) {"),
-            edit("raft/MessageHandler.java", "|| serverState.hasLostDisk(message.from())", "")),
+                    "if ([node.hasLostDisk(connected(hello))]) {",
+                    "false"),
+            new Place(
+                    "raft/MessageHandler.java",
+                    "|| [serverState.hasLostDisk(message.from())]",
+                    "false")),
     OLDER_IMAGE_NOT_NOTICED(
-            7, edit("raft/RollbackRecovery.java", "expect(report.receiverIndex());", "")),
+            7,
+            ServerBug::restoresOneOfThree,
+            new Place("raft/RollbackRecovery.java", "[expect(report.receiverIndex());]", "")),
     COPIED_FILES_NOT_NOTICED(
             190,
-            edit(
+            ServerBug::restoresOneOfThree,
+            new Place(
                     "raft/store/HardStateFiles.java",
-                    "isCopy ? state.rolledBack() : state,",
-                    "state,")),
+                    "[isCopy] ? state.rolledBack() : state,",
+                    "false")),
     FIRST_ELECTION_BY_MAJORITY(
-            339,
-            edit(
+            83,
+            plan -> plan.losesDisk() && plan.voters() == 3 && !plan.isGrown(),
+            new Place(
                     "raft/RoleTransitions.java",
-                    "return votes.outcome(serverState.quorum(), log.lastIndex() == 0);",
-                    "return votes.outcome(serverState.quorum(), false);")),
+                    "return votes.outcome(serverState.quorum(), [log.lastIndex() == 0]);",
+                    "false")),
     HIGHEST_SEQUENCE_NUMBER_NEVER_APPLIED(
-            103,
-            edit(
+            2,
+            _ -> true,
+            new Place(
                     "cluster/state/ClientSession.java",
-                    "for (long back = 0; back < ahead; back++) { clear(seq - back); }",
-                    "for (long each = seq - ahead + 1; each <= seq; each++) { clear(each); }")),
+                    "for (long back = 0; back < ahead; back++) { [clear(seq - back);] }",
+                    "for (long each = seq - ahead + 1; each <= seq; each++) { clear(each); }"
+                            + " break;")),
     LEADER_WITH_A_FULL_DISK(
-            122, edit("raft/server/Replica.java", "changes.passLeadership(now);", ";")),
+            17,
+            plan -> plan.fillsDisk() && plan.voters() > 2 && !plan.hasProductionLimits(),
+            new Place("raft/server/Replica.java", "[changes.passLeadership(now);]", "")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
-            50,
-            edit(
+            9465,
+            plan -> plan.storesObjects() && hasBusyOperator(plan),
+            new Place(
                     "cluster/state/Catalog.java",
-                    "return members.voters().isEmpty() ? stored",
-                    "return members.voters().isEmpty() || stored.index() > 0 ? stored")),
+                    "return [members.voters().isEmpty()] ? stored",
+                    "members.voters().isEmpty() || stored.index() > 0")),
     FOLLOWER_WITH_A_SHORTER_LOG_IGNORED(
-            34,
-            edit(
+            218,
+            plan -> plan.damagesDisk() && plan.isCheap(),
+            new Place(
                     "raft/Replication.java",
-                    "if (member.hasLostEntries(prev, reply.round())) {",
-                    "if (prev < 0) {")),
+                    "if ([member.hasLostEntries(prev, reply.round())]) {",
+                    "false")),
     DAMAGED_COPY_OF_THE_KEYS(
-            140,
-            edit(
+            7,
+            ServerBug::restoresOneOfThree,
+            new Place(
                     "cluster/server/StateMachineFiles.java",
-                    "} catch (IOException e) { log.warn(\"{} is damaged,",
-                    "} catch (SnapshotException e) { log.warn(\"{} is damaged,"));
+                    "[log.debug(\"{} cannot be read\", rest, e);]",
+                    "if (!(e instanceof SnapshotException)) { throw e; }"));
 
-    /** The first seed of the search; 0 if none is known, and it needs {@code -Dsim.from}. */
-    final int firstSeed;
+    private final long seed;
+    private final Predicate<ServerPlan> suits;
+    private final List<Place> places;
 
-    /** The edits that put it back. */
-    @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list of records of strings
-    final List<Edit> edits;
-
-    ServerBug(int firstSeed, Edit... edits) {
-        this.firstSeed = firstSeed;
-        this.edits = List.of(edits);
+    ServerBug(long seed, Predicate<ServerPlan> suits, Place... places) {
+        this.seed = seed;
+        this.suits = suits;
+        this.places = List.of(places);
     }
 
-    private static Edit edit(String file, String text, String replacement) {
-        return new Edit(file, text, replacement);
+    @Override
+    public List<Place> places() {
+        return places;
+    }
+
+    @Override
+    public long seed() {
+        return seed;
+    }
+
+    @Override
+    public boolean suits(long candidate) {
+        return suits.test(ServerPlan.of(candidate));
+    }
+
+    @Override
+    public void run(long candidate) {
+        ServerLife.live(candidate, null);
+    }
+
+    private static boolean hasBusyOperator(ServerPlan plan) {
+        return plan.operatorMillis() > 0
+                && plan.operatorMillis() < 400
+                && plan.voters() > 2
+                && plan.isMostlyUp();
+    }
+
+    private static boolean interruptsSnapshots(ServerPlan plan) {
+        return plan.hasLargeRequests()
+                && !plan.hasProductionLimits()
+                && plan.aimedCrashPermille() > 0
+                && plan.voters() > 2
+                && plan.thinkMillis() < 20;
+    }
+
+    private static boolean restoresOneOfThree(ServerPlan plan) {
+        return plan.restoresBackup() && plan.voters() == 3 && plan.isCheap();
     }
 }

@@ -90,7 +90,7 @@ public final class ServerLife implements AutoCloseable {
         random = SimRandom.of(plan.seed(), CLIENT_STREAM);
         lastSeen = new int[plan.keys()];
         messageFaults = new MessageFaults(SimRandom.of(plan.seed(), MESSAGE_STREAM));
-        if (plan.messageFaultPermille() > 0 || plan.hasFigureEight()) {
+        if (plan.messageFaultPermille() > 0 || plan.hasFigureEight() || plan.hidesElections()) {
             network.filter(messageFaults);
         }
         edges = newEdges.apply(this);
@@ -119,6 +119,15 @@ public final class ServerLife implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Returns whether a run has three voters, is cheap, and has few failures of its own. Then those
+     * that its edges add have the most effect.
+     */
+    public static boolean isPlain(long seed) {
+        ServerPlan plan = ServerPlan.of(seed);
+        return plan.voters() == 3 && plan.isMostlyUp();
     }
 
     /** Deletes a directory with all that is in it. */
@@ -285,6 +294,11 @@ public final class ServerLife implements AutoCloseable {
 
     Edges edges() {
         return edges;
+    }
+
+    /** Returns the number of initial voters, whose IDs start at 1. */
+    public int voters() {
+        return plan.voters();
     }
 
     /** Returns the number of hosts, whose IDs start at 1. */

@@ -67,6 +67,12 @@ record ServerPlan(
     private static final int MESSAGE_STREAM = 11;
     private static final int FIGURE_EIGHT_STREAM = 12;
     private static final int BACKUP_STREAM = 14;
+    private static final int HIDDEN_ELECTION_STREAM = 15;
+
+    private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5};
+
+    /** With fewer, the others cannot elect the leader that would repair a disk. */
+    private static final int MIN_VOTERS_FOR_REPAIR = 3;
 
     private static final int SMALL_SEGMENT_BYTES = 32 << 10;
 
@@ -81,11 +87,14 @@ record ServerPlan(
         boolean isProduction = random.nextBoolean();
         RaftConfig limits = SimulatedServer.productionLimits();
         boolean isCut = random.chance(150);
-        boolean losesDisk = random.chance(150);
-        boolean damagesDisk = !losesDisk && SimRandom.of(seed, DAMAGE_STREAM).chance(200);
+        int voters = VOTERS[random.nextInt(VOTERS.length)];
+        boolean canRepair = voters >= MIN_VOTERS_FOR_REPAIR;
+        boolean losesDisk = canRepair && random.chance(150);
+        boolean damagesDisk =
+                canRepair && !losesDisk && SimRandom.of(seed, DAMAGE_STREAM).chance(200);
         return new ServerPlan(
                 seed,
-                random.chance(250) ? 5 : 3,
+                voters,
                 losesDisk && SimRandom.of(seed, GROWTH_STREAM).nextBoolean(),
                 2,
                 isProduction,
@@ -170,6 +179,7 @@ record ServerPlan(
     boolean restoresBackup() {
         return operatorMillis == 0
                 && !needsItsVoters()
+                && voters >= MIN_VOTERS_FOR_REPAIR
                 && !hasFigureEight()
                 && SimRandom.of(seed, BACKUP_STREAM).chance(600);
     }
@@ -190,6 +200,31 @@ record ServerPlan(
         return voters == 5
                 && !needsItsVoters()
                 && SimRandom.of(seed, FIGURE_EIGHT_STREAM).chance(400);
+    }
+
+    /**
+     * Returns whether the last voter gets no requests for its vote, and so learns of each term from
+     * its first entries.
+     */
+    boolean hidesElections() {
+        return voters > 3
+                && !hasFigureEight()
+                && SimRandom.of(seed, HIDDEN_ELECTION_STREAM).chance(300);
+    }
+
+    /** Returns whether the run takes little CPU time. */
+    boolean isCheap() {
+        return !hasLargeRequests() && cutSeconds == 0 && !fillsDisk() && thinkMillis > 20;
+    }
+
+    /** Returns whether the run is cheap, and has a leader for many seconds. */
+    boolean isMostlyUp() {
+        return isCheap()
+                && troubleMillis > 2_500
+                && troubledSeconds > 7
+                && aimedCrashPermille == 0
+                && messageFaultPermille() == 0
+                && !hasFigureEight();
     }
 
     /** Returns the number of servers that found the cluster. */

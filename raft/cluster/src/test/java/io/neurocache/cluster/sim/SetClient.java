@@ -33,8 +33,11 @@ final class SetClient {
     void add() {
         if (life.leader() != 0) {
             ByteString key = key(++lastId);
+            // Some are the only write of a session, with the highest sequence number.
+            WriteId id =
+                    lastId % 16 == 0 ? new WriteId("set-" + lastId, Long.MAX_VALUE) : WriteId.NONE;
             sockets.computeIfAbsent(life.leader(), this::connect)
-                    .send(new KvRequest.Put(lastId, key, key, WriteId.NONE));
+                    .send(new KvRequest.Put(lastId, key, key, id));
         }
     }
 

@@ -42,6 +42,9 @@ public final class SimHost implements ClusterListener {
     private int diskMicros;
     private boolean hasLostDisk;
     private boolean isInTrouble;
+    private boolean isKeptDown;
+    private boolean failsAtNextLeader;
+    private boolean interruptsNextSnapshot;
     private boolean isDamagedInUse;
     private int cutsLeft;
     private long lastRound;
@@ -169,11 +172,18 @@ public final class SimHost implements ClusterListener {
 
     /** Lets the server fail at rare moments from now on. */
     void harass() {
+        interruptsNextSnapshot = plan.aimedCrashPermille() > 0;
         isInTrouble = true;
+    }
+
+    /** Lets the server fail while it writes the first entries of the next leader. */
+    void failAtNextLeader() {
+        failsAtNextLeader = true;
     }
 
     /** Ends all troubles of this host, and starts its server. */
     void heal() {
+        failsAtNextLeader = false;
         isInTrouble = false;
         disk.endAfter(0);
         calm();
@@ -182,9 +192,9 @@ public final class SimHost implements ClusterListener {
 
     // ---- The life of the server.
 
-    /** Starts the server if it is not running. */
+    /** Starts the server unless it is running or is kept down. */
     void start() {
-        if (server != null) {
+        if (server != null || isKeptDown) {
             return;
         }
         network.power(id, true);
@@ -252,6 +262,18 @@ public final class SimHost implements ClusterListener {
             edges.ended(id, false);
             killed.end(of);
         }
+    }
+
+    /** Kills the process and deletes its lease, as before a fence. Nothing starts it again. */
+    void keepDown() {
+        kill();
+        machine = new SimulatedServer.Machine();
+        isKeptDown = true;
+    }
+
+    /** Lets the server be started again after {@link #keepDown}. */
+    void release() {
+        isKeptDown = false;
     }
 
     /** Kills the process, and starts it again soon. */
@@ -389,7 +411,8 @@ public final class SimHost implements ClusterListener {
             cutsLeft--;
             cutOff();
         }
-        if (leader != 0 && isAimedAt()) {
+        if (leader != 0 && (isAimedAt() || failsAtNextLeader)) {
+            failsAtNextLeader = false;
             // While it writes the first entries of this leader.
             disk.endAfter(1 + random.nextInt(MAX_NEXT_CHANGES));
         }
@@ -403,7 +426,8 @@ public final class SimHost implements ClusterListener {
         }
         if (message instanceof Message.InstallSnapshotReply reply
                 && reply.nextOffset() > plan.raft().snapshotChunkBytes()
-                && isAimedAt()) {
+                && (isAimedAt() || interruptsNextSnapshot)) {
+            interruptsNextSnapshot = false;
             world.after(random.nextInt(5) * World.MILLI, this::restart);
         }
         if (message instanceof Message.AppendEntries append) {

@@ -1,8 +1,9 @@
 package io.neurocache.cluster.sim;
 
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelMetadata;
@@ -29,6 +30,28 @@ import org.jspecify.annotations.Nullable;
 final class SimSocket extends AbstractChannel implements Network.Socket {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false, 16);
     private static final int MAX_READ_BYTES = 64 << 10;
+
+    /**
+     * Without pools, a killed server leaves nothing behind. Direct buffers and the search for leaks
+     * would take more time than everything else; tests with real sockets have them.
+     */
+    private static final ByteBufAllocator ALLOCATOR =
+            new AbstractByteBufAllocator(false) {
+                @Override
+                protected ByteBuf newHeapBuffer(int capacity, int maxCapacity) {
+                    return Unpooled.buffer(capacity, maxCapacity);
+                }
+
+                @Override
+                protected ByteBuf newDirectBuffer(int capacity, int maxCapacity) {
+                    return newHeapBuffer(capacity, maxCapacity);
+                }
+
+                @Override
+                public boolean isDirectBufferPooled() {
+                    return false;
+                }
+            };
 
     private final SimProcess process;
     private final Config config = new Config();
@@ -58,9 +81,7 @@ final class SimSocket extends AbstractChannel implements Network.Socket {
 
         Config() {
             super(SimSocket.this);
-            // Without pools, a killed server leaves nothing behind. The search for leaks would take
-            // more time than everything else; tests with real sockets do it.
-            setAllocator(new UnpooledByteBufAllocator(false, true));
+            setAllocator(ALLOCATOR);
         }
 
         @Override
@@ -144,7 +165,7 @@ final class SimSocket extends AbstractChannel implements Network.Socket {
         }
         if (!inbound.isEmpty()) {
             isReading = false;
-            ByteBuf read = Unpooled.buffer();
+            ByteBuf read = Unpooled.buffer(inbound.getFirst().length);
             while (!inbound.isEmpty()
                     && read.readableBytes() + inbound.getFirst().length <= MAX_READ_BYTES) {
                 read.writeBytes(inbound.removeFirst());

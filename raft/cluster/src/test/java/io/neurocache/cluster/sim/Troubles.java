@@ -1,5 +1,7 @@
 package io.neurocache.cluster.sim;
 
+import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.raft.Message;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,7 @@ final class Troubles {
         this.random = random;
         life.hosts().forEach(SimHost::harass);
         life.messageFaults().setRate(life.plan().messageFaultPermille());
-        if (life.plan().hasFigureEight()) {
+        if (life.plan().hasFigureEight() || life.plan().hidesElections()) {
             steerElections();
         }
         next();
@@ -49,11 +51,29 @@ final class Troubles {
     }
 
     private void steerElections() {
-        if (life.leader() != 0 && isFounded()) {
+        if (life.leader() == 0 || !isFounded()) {
+            later(200, this::steerElections);
+        } else if (life.plan().hasFigureEight()) {
             life.messageFaults().allowOnly(new FigureEight(life.leader(), random));
         } else {
-            later(200, this::steerElections);
+            SimHost unaware = life.host(life.plan().voters());
+            life.messageFaults()
+                    .allowOnly(message ->
+                            !(message instanceof Message.RequestVote
+                                    && message.to() == unaware.id()));
+            surprise(unaware);
         }
+    }
+
+    /** Changes the leader, and ends a follower while it writes the new term and its first entry. */
+    private void surprise(SimHost follower) {
+        int leader = life.leader();
+        int next = random.between(1, follower.id() - 1);
+        if (leader != 0 && leader != next && follower.isUp()) {
+            follower.failAtNextLeader();
+            life.visitors().visit(leader).send(new MemberRequest.TransferLeader(1, next));
+        }
+        later(1_500, () -> surprise(follower));
     }
 
     private boolean isFounded() {

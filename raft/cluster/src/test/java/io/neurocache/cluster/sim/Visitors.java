@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.sim.SimRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ final class Visitors {
         ClientSocket socket = visit(life.anyServer());
         for (int left = random.between(1, 4); left > 0; left--) {
             String request = requests.next(++lastId);
-            // A fence claims that a node is dead, and no guarantee holds if it is not.
+            // A fence claims that a node is dead, so only LeaseTroubles sends one.
             if (!request.contains("\"fence\"")
                     && (!life.plan().needsItsVoters() || !request.contains("\"removeMember\""))) {
                 socket.send(request);
@@ -133,7 +134,7 @@ final class Visitors {
             case 4 -> {
                 // A change that follows another one at once.
                 socket.send(new MemberRequest.RemoveMember(++lastId, member));
-                add(socket, member);
+                add(socket, random.nextBoolean() ? member : life.maxId());
             }
             default -> add(socket, member);
         }
@@ -176,23 +177,29 @@ final class Visitors {
             names.add(ByteString.utf8(LONG_NAME + i));
         }
         boolean[] isAnswered = new boolean[1];
+        // What counts is the measurement when the server takes the request, maybe after a pause.
+        Duration[] timeout = {server.electionTimeout()};
         host.run(() ->
                 server.sendToLeader(
-                        id ->
-                                new EdgeRequest.Purge(
-                                        id, EdgeRequest.Purge.Target.KEYS, names, false),
+                        id -> {
+                            timeout[0] = server.electionTimeout();
+                            return new EdgeRequest.Purge(
+                                    id, EdgeRequest.Purge.Target.KEYS, names, false);
+                        },
                         reply -> {
                             isAnswered[0] = true;
                             if (reply instanceof Reply.Purged purged) {
                                 life.purged(purged);
                             }
                         }));
-        world.after(
-                ANSWERED_SECONDS * World.SECOND + 4 * server.electionTimeout().toNanos(),
+        Runnable check =
                 () -> {
                     if (!isAnswered[0] && host.server() == server) {
                         world.violated("EveryRequestEnds", "a purge at n" + host.id() + " is open");
                     }
-                });
+                };
+        world.after(
+                ANSWERED_SECONDS * World.SECOND,
+                () -> world.after(4 * timeout[0].toNanos(), check));
     }
 }

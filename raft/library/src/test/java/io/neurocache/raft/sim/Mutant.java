@@ -46,13 +46,13 @@ public final class Mutant {
      *
      * @param sources the source folders, relative to the module
      * @param folder the folder of the packages in each of them, with a trailing slash
-     * @param search searches up to a given number of simulations for a violation
+     * @param search searches simulations for a violation
+     * @param <S> an interface of the JDK, as no other types are shared with a mutant
      */
-    public record World(
-            List<Path> sources, String folder, Class<? extends IntFunction<String>> search) {
+    public record World<S>(List<Path> sources, String folder, Class<? extends S> search) {
         /** The core and its simulator. */
-        static final World RAFT =
-                new World(
+        static final World<IntFunction<String>> RAFT =
+                new World<>(
                         List.of(Path.of("src/main/java"), Path.of("src/test/java")),
                         "io/neurocache/raft/",
                         FirstViolation.class);
@@ -78,7 +78,7 @@ public final class Mutant {
     private Mutant() {}
 
     /** Returns the search for a violation in a world with these edits. */
-    public static IntFunction<String> search(World world, List<Edit> edits) throws IOException {
+    public static <S> S search(World<S> world, List<Edit> edits) throws IOException {
         Map<String, String> sources = new HashMap<>();
         for (Edit edit : edits) {
             String source = sources.get(edit.file());
@@ -95,7 +95,7 @@ public final class Mutant {
                             .getDeclaredConstructor()
                             .newInstance();
             @SuppressWarnings("unchecked") // the class implements it
-            IntFunction<String> typed = (IntFunction<String>) search;
+            S typed = (S) search;
             return typed;
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the mutant does not load", e);
@@ -114,7 +114,7 @@ public final class Mutant {
         return matcher.replaceFirst(Matcher.quoteReplacement(edit.replacement()));
     }
 
-    private static Map<String, byte[]> compile(World world, Map<String, String> sources)
+    private static Map<String, byte[]> compile(World<?> world, Map<String, String> sources)
             throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
@@ -179,7 +179,7 @@ public final class Mutant {
         private final String packages;
         private final Map<String, byte[]> mutated;
 
-        MutantLoader(World world, Map<String, byte[]> mutated) {
+        MutantLoader(World<?> world, Map<String, byte[]> mutated) {
             super(Mutant.class.getClassLoader());
             this.packages = world.packages();
             this.mutated = mutated;
