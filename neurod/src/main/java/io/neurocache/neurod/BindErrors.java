@@ -2,7 +2,6 @@ package io.neurocache.neurod;
 
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.server.ListenException;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.util.Locale;
@@ -17,16 +16,16 @@ final class BindErrors {
     /**
      * Returns an exception with the reason and a hint.
      *
-     * @param configured the address that the option sets. If another one could not be bound, it is
+     * @param configured the address that the flag sets. If another one could not be bound, it is
      *     that of a listener for sites
      */
-    static StartException of(HostPort configured, Option option, IOException e) {
+    static StartException of(HostPort configured, String flag, IOException e) {
         String detail = messages(e);
         HostPort address = address(configured, e);
         String where = "cannot listen on " + address + ": ";
         String other =
                 address.equals(configured)
-                        ? option.flag() + " HOST:PORT selects another address"
+                        ? flag + " HOST:PORT selects another address"
                         : "\"listen\" in origins.yaml selects other ports";
         if (detail.contains("in use")) {
             String who =

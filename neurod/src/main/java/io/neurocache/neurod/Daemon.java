@@ -5,7 +5,6 @@ import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -197,7 +196,7 @@ public final class Daemon {
         try {
             return starter.start(settings, config, certificates, data, this::fail);
         } catch (IOException e) {
-            throw BindErrors.of(settings.listen(), Option.EDGE_LISTEN, e);
+            throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
     }
 

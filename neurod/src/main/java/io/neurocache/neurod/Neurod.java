@@ -1,8 +1,8 @@
 package io.neurocache.neurod;
 
 import io.neurocache.base.Suggestion;
-import io.neurocache.neurod.config.Arguments;
 import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
@@ -11,13 +11,10 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.ToIntFunction;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
@@ -52,46 +49,30 @@ public final class Neurod {
      * code.
      */
     int run(List<String> args, Map<String, String> environment) {
-        Optional<Arguments> plain = Arguments.plain(args, environment);
-        return plain.isPresent()
-                ? withSettings(plain.get(), this::serve, CHECK_HINT)
-                : parse(args, environment);
-    }
-
-    private int parse(List<String> args, Map<String, String> environment) {
-        CommandLine commandLine = new CommandLine(Usage.spec());
+        Options options;
         try {
-            ParseResult parsed = commandLine.parseArgs(args.toArray(String[]::new));
-            if (parsed.isUsageHelpRequested()) {
-                commandLine.usage(out);
-                return ExitCode.OK;
-            }
-            if (parsed.isVersionHelpRequested()) {
-                out.println("neurod " + Version.text());
-                return ExitCode.OK;
-            }
-            return withSettings(
-                    new Arguments(Usage.values(parsed), environment),
-                    parsed.hasMatchedOption(Usage.CHECK_CONFIG) ? this::check : this::serve,
-                    parsed.hasMatchedOption(Usage.CHECK_CONFIG)
-                            ? "correct the lines above; nothing was started"
-                            : CHECK_HINT);
+            options = Options.parse(args, environment);
         } catch (ParameterException e) {
             return invalidUsage(e);
         }
-    }
-
-    /**
-     * Reads the settings and passes them on.
-     *
-     * @param hint what to do about errors in them
-     */
-    private int withSettings(Arguments arguments, ToIntFunction<Settings> program, String hint) {
+        if (options.isHelp()) {
+            new CommandLine(options).usage(out);
+            return ExitCode.OK;
+        }
+        if (options.isVersion()) {
+            out.println("neurod " + Version.text());
+            return ExitCode.OK;
+        }
         try {
-            return program.applyAsInt(Settings.read(arguments));
+            Settings settings = Settings.read(options);
+            return options.isCheck() ? check(settings) : serve(settings);
         } catch (ConfigException e) {
             e.errors().forEach(error -> err.println("error: " + error));
-            err.println("hint: " + hint);
+            err.println(
+                    "hint: "
+                            + (options.isCheck()
+                                    ? "correct the lines above; nothing was started"
+                                    : CHECK_HINT));
             return ExitCode.USAGE;
         }
     }
@@ -158,7 +139,10 @@ public final class Neurod {
             String word = unmatched.getUnmatched().getFirst();
             message =
                     word.startsWith("-")
-                            ? "unknown option \"" + word + "\"" + suggestion(word)
+                            ? "unknown option \""
+                                    + word
+                                    + "\""
+                                    + suggestion(word, e.getCommandLine())
                             : "unexpected argument \"" + word + "\"";
         }
         err.println("error: " + message);
@@ -166,8 +150,9 @@ public final class Neurod {
         return ExitCode.USAGE;
     }
 
-    private static String suggestion(String word) {
-        String suggestion = Suggestion.of(word, Usage.names());
-        return suggestion.startsWith(" (") ? suggestion : "";
+    private static String suggestion(String word, CommandLine line) {
+        return Suggestion.nearest(word, line.getCommandSpec().optionsMap().keySet())
+                .map(option -> " (did you mean \"" + option + "\"?)")
+                .orElse("");
     }
 }

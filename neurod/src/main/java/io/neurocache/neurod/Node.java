@@ -24,7 +24,6 @@ import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.config.Eviction;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -358,7 +357,7 @@ final class Node implements AutoCloseable {
         } catch (StorageException | FileSystemException e) {
             throw DataDirectory.unusableRaftData(e);
         } catch (IOException e) {
-            throw BindErrors.of(settings.raftListen(), Option.RAFT_LISTEN, e);
+            throw BindErrors.of(settings.raftListen(), "--raft-listen", e);
         }
     }
 

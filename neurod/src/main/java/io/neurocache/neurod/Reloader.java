@@ -11,7 +11,6 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Acme;
 import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.OriginsFile;
 import io.neurocache.neurod.config.Settings;
@@ -319,7 +318,7 @@ final class Reloader {
                 LOG.info("sites are served on {}", String.join(", ", bound));
             }
         } catch (IOException e) {
-            throw BindErrors.of(settings.listen(), Option.EDGE_LISTEN, e);
+            throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
         listeners = origins.listeners();
         node.certificateManager.configure(origins.acme(), node.raft.security().secret());

@@ -16,11 +16,10 @@ import io.neurocache.edge.server.ListenException;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
-import io.neurocache.neurod.config.Arguments;
 import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.neurod.process.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -37,7 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -66,18 +65,18 @@ final class DaemonIT {
 
     @TempDir Path directory;
 
-    private final Map<Option, List<String>> options = new EnumMap<>(Option.class);
+    private final Map<String, List<String>> options = new LinkedHashMap<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Daemon.class.getPackageName());
 
     @BeforeEach
     void captureLog() throws Exception {
         writeOrigins(ONE_ROUTE);
-        set(Option.DATA_DIR, directory.resolve("data"));
-        set(Option.ORIGINS, directory.resolve("origins.yaml"));
-        set(Option.SLAB_SIZE, "8m");
-        set(Option.EDGE_LISTEN, "127.0.0.1:0");
-        set(Option.RAFT_LISTEN, "127.0.0.1:0");
+        set("--data-dir", directory.resolve("data"));
+        set("--origins", directory.resolve("origins.yaml"));
+        set("--slab-size", "8m");
+        set("--edge-listen", "127.0.0.1:0");
+        set("--raft-listen", "127.0.0.1:0");
         log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
@@ -92,12 +91,12 @@ final class DaemonIT {
         Files.writeString(directory.resolve("origins.yaml"), text);
     }
 
-    private void set(Option option, Object value) {
+    private void set(String option, Object value) {
         options.put(option, List.of(value.toString()));
     }
 
     private Settings settings() throws ConfigException {
-        return Settings.read(new Arguments(options, Map.of()));
+        return TestSettings.read(options, Map.of());
     }
 
     /** Makes the next nodes members of a cluster of two. */
@@ -109,13 +108,13 @@ final class DaemonIT {
                         + ", "
                         + node.formatted(2, FreePorts.next())
                         + "]";
-        set(Option.CONFIG, Files.writeString(directory.resolve("nodes.yaml"), text));
-        options.remove(Option.RAFT_LISTEN);
+        set("--config", Files.writeString(directory.resolve("nodes.yaml"), text));
+        options.remove("--raft-listen");
     }
 
     private Running start(int id) throws Exception {
-        set(Option.ID, id);
-        set(Option.DATA_DIR, directory.resolve("data" + id));
+        set("--id", id);
+        set("--data-dir", directory.resolve("data" + id));
         return start();
     }
 
@@ -448,7 +447,7 @@ final class DaemonIT {
                 "Cannot assign requested address|not an address of this host",
             })
     void explainsWhyAPortCannotBeBound(String message, String reason) throws Exception {
-        set(Option.EDGE_LISTEN, "127.0.0.1:8080");
+        set("--edge-listen", "127.0.0.1:8080");
         Daemon daemon =
                 daemon((_, _, _, _, _) -> {
                     throw new BindException(message);
@@ -488,8 +487,8 @@ final class DaemonIT {
 
     @Test
     void doesNotStartWithAnInvalidCertificate() throws Exception {
-        set(Option.TLS_CERT, directory.resolve("origins.yaml"));
-        set(Option.TLS_KEY, directory.resolve("origins.yaml"));
+        set("--tls-cert", directory.resolve("origins.yaml"));
+        set("--tls-key", directory.resolve("origins.yaml"));
         Daemon daemon = daemon(Node::new);
         StartException exception = assertThrows(StartException.class, daemon::run);
 

@@ -6,20 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limit;
-import io.neurocache.neurod.config.Option;
+import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.StartException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 final class NeurodTest {
     @TempDir Path directory;
@@ -40,6 +44,14 @@ final class NeurodTest {
         return neurod.run(List.of(args), Map.of("HOME", directory.toString()));
     }
 
+    /** Returns the flag and the label of each option that takes a value. */
+    static Stream<String[]> options() {
+        return new CommandLine(Options.parse(List.of(), Map.of()))
+                .getCommandSpec().options().stream()
+                        .filter(option -> option.arity().max() > 0)
+                        .map(option -> new String[] {option.longestName(), option.paramLabel()});
+    }
+
     private String out() {
         return out.toString(UTF_8);
     }
@@ -49,11 +61,11 @@ final class NeurodTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void helpNamesEveryOption(Option option) {
+    @MethodSource("options")
+    void helpNamesEveryOption(String flag, String label) {
         assertEquals(0, run("--help"));
 
-        assertTrue(out().contains(option.flag() + "=" + option.valueName()), out());
+        assertTrue(out().contains(flag + "=" + label), out());
         assertEquals("", err());
     }
 
@@ -142,10 +154,11 @@ final class NeurodTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void theManualListsEveryOptionAndItsVariable(Option option) throws Exception {
-        assertTrue(manual().contains("`" + option.flag() + "`"), option.flag());
-        assertTrue(manual().contains("`" + option.variable() + "`"), option.variable());
+    @MethodSource("options")
+    void theManualListsEveryOptionAndItsVariable(String flag) throws Exception {
+        String variable = "NEURO_" + flag.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
+        assertTrue(manual().contains("`" + flag + "`"), flag);
+        assertTrue(manual().contains("`" + variable + "`"), variable);
     }
 
     @ParameterizedTest

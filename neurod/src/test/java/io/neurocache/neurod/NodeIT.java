@@ -9,10 +9,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.neurocache.neurod.config.Arguments;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.config.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,7 +53,7 @@ class NodeIT {
 
     @TempDir Path folder;
 
-    private final Map<Option, List<String>> options = new EnumMap<>(Option.class);
+    private final Map<String, List<String>> options = new LinkedHashMap<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) org.slf4j.LoggerFactory.getLogger(Closers.class);
     private Set<String> threads = Set.of();
@@ -65,10 +64,10 @@ class NodeIT {
         logger.setAdditive(false);
         log.start();
         logger.addAppender(log);
-        set(Option.DATA_DIR, data());
-        set(Option.SLAB_SIZE, "8m");
-        set(Option.EDGE_LISTEN, "127.0.0.1:0");
-        set(Option.RAFT_LISTEN, "127.0.0.1:0");
+        set("--data-dir", data());
+        set("--slab-size", "8m");
+        set("--edge-listen", "127.0.0.1:0");
+        set("--raft-listen", "127.0.0.1:0");
         threads = threads();
     }
 
@@ -83,13 +82,13 @@ class NodeIT {
         return folder.resolve("data");
     }
 
-    private void set(Option option, Object value) {
+    private void set(String option, Object value) {
         options.put(option, List.of(value.toString()));
     }
 
     /** Runs a node that is to stop as soon as it has started. */
     private void run() throws Exception {
-        Settings settings = Settings.read(new Arguments(options, Map.of()));
+        Settings settings = TestSettings.read(options, Map.of());
         Daemon daemon = new Daemon(settings, Node::new, Clock.systemUTC(), new SecureRandom());
         daemon.requestStop();
         daemon.run();
@@ -155,24 +154,21 @@ class NodeIT {
     void aPartThatFailsToStartClosesThoseBeforeIt(Fault fault) throws Exception {
         run();
         log.list.clear();
-        Map<Option, List<String>> good = Map.copyOf(options);
+        Map<String, List<String>> good = Map.copyOf(options);
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Path damaged = data();
             switch (fault) {
                 case UNREADABLE_CERTIFICATE -> {
-                    set(Option.TLS_CERT, data().resolve("token"));
-                    set(Option.TLS_KEY, data().resolve("token"));
+                    set("--tls-cert", data().resolve("token"));
+                    set("--tls-key", data().resolve("token"));
                 }
                 case DAMAGED_EVENT_JOURNAL -> damaged = replaceByFile("events");
-                case UNUSABLE_ACCESS_LOG ->
-                        set(Option.ACCESS_LOG, data().resolve("token/access.log"));
+                case UNUSABLE_ACCESS_LOG -> set("--access-log", data().resolve("token/access.log"));
                 case DAMAGED_SLAB -> damaged = replaceByFile("slab");
                 case DAMAGED_RAFT_DATA -> damaged = replaceByFile("raft");
-                case RAFT_PORT_IN_USE ->
-                        set(Option.RAFT_LISTEN, "127.0.0.1:" + other.getLocalPort());
+                case RAFT_PORT_IN_USE -> set("--raft-listen", "127.0.0.1:" + other.getLocalPort());
                 case DAMAGED_ACCESS_RECORD -> damaged = replaceByFile("record");
-                case EDGE_PORT_IN_USE ->
-                        set(Option.EDGE_LISTEN, "127.0.0.1:" + other.getLocalPort());
+                case EDGE_PORT_IN_USE -> set("--edge-listen", "127.0.0.1:" + other.getLocalPort());
             }
 
             StartException exception = assertThrows(StartException.class, this::run);

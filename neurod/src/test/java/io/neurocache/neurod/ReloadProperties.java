@@ -9,9 +9,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.neurocache.neurod.config.Arguments;
-import io.neurocache.neurod.config.Option;
 import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.raft.auth.TestAuthority;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,29 +135,29 @@ final class ReloadProperties {
         TestAuthority authority = new TestAuthority(folder.resolve("keys"));
         TlsFiles edge = authority.member("edge");
         TlsFiles raft = authority.member("raft");
-        Map<Option, Object> given =
+        Map<String, Object> given =
                 Map.of(
-                        Option.DATA_DIR,
+                        "--data-dir",
                         folder.resolve("data"),
-                        Option.SLAB_SIZE,
+                        "--slab-size",
                         "8m",
-                        Option.EDGE_LISTEN,
+                        "--edge-listen",
                         "127.0.0.1:0",
-                        Option.RAFT_LISTEN,
+                        "--raft-listen",
                         "127.0.0.1:0",
-                        Option.ORIGINS,
+                        "--origins",
                         origins,
-                        Option.TLS_CERT,
+                        "--tls-cert",
                         edge.certificate(),
-                        Option.TLS_KEY,
+                        "--tls-key",
                         edge.key(),
-                        Option.RAFT_SECRET_FILE,
+                        "--raft-secret-file",
                         secret);
-        Map<Option, List<String>> flags = new EnumMap<>(Option.class);
+        Map<String, List<String>> flags = new LinkedHashMap<>();
         given.forEach((option, value) -> flags.put(option, List.of(value.toString())));
-        flags.put(Option.RAFT_TLS_CERT, List.of(raft.certificate().toString()));
-        flags.put(Option.RAFT_TLS_KEY, List.of(raft.key().toString()));
-        flags.put(Option.RAFT_TLS_CA, List.of(raft.authority().toString()));
+        flags.put("--raft-tls-cert", List.of(raft.certificate().toString()));
+        flags.put("--raft-tls-key", List.of(raft.key().toString()));
+        flags.put("--raft-tls-ca", List.of(raft.authority().toString()));
         good = new LinkedHashMap<>();
         for (Path file :
                 List.of(
@@ -175,7 +173,7 @@ final class ReloadProperties {
         OUTCOME_LISTENER.start();
         LOGGER.addAppender(OUTCOME_LISTENER);
         LOGGER.setAdditive(false);
-        Settings settings = Settings.read(new Arguments(flags, Map.of()));
+        Settings settings = TestSettings.read(flags, Map.of());
         daemon = new Daemon(settings, Node::new, Clock.systemUTC(), new SecureRandom());
         life =
                 new FutureTask<>(() -> {

@@ -87,8 +87,8 @@ public record Settings(
     }
 
     /** Reads and validates the configuration, including all files it names. */
-    public static Settings read(Arguments arguments) throws ConfigException {
-        return new SettingsReader(arguments).read();
+    public static Settings read(Options options) throws ConfigException {
+        return new SettingsReader(options).read();
     }
 
     /**

@@ -6,9 +6,10 @@ import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
-import io.neurocache.neurod.config.Arguments.RawValue;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.raft.auth.SecurityFiles;
+import io.neurocache.raft.auth.TlsFiles;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -38,20 +39,20 @@ final class SettingsReader {
     private static final Duration MIN_TRAINING_INTERVAL = Duration.ofMinutes(10);
     private static final Duration MAX_TRAINING_INTERVAL = Duration.ofDays(30);
 
-    private final Arguments arguments;
+    private final Options options;
     private final ConfigErrors configErrors = new ConfigErrors();
 
-    SettingsReader(Arguments arguments) {
-        this.arguments = arguments;
+    SettingsReader(Options options) {
+        this.options = options;
     }
 
     Settings read() throws ConfigException {
-        Path nodesFile = value(Option.CONFIG, SettingsReader::path);
+        Path nodesFile = value(options.node.config, SettingsReader::path);
         Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, configErrors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
-        Path originsFile = value(Option.ORIGINS, SettingsReader::path);
+        Path originsFile = value(options.cache.origins, SettingsReader::path);
         Path activeOrigins = Files.exists(clusterOrigins) ? clusterOrigins : originsFile;
         int before = configErrors.count();
         Origins origins =
@@ -59,17 +60,20 @@ final class SettingsReader {
                         ? Origins.NONE
                         : OriginsFile.read(activeOrigins, configErrors);
         boolean hasOrigins = configErrors.count() == before;
-        long slabBytes = or(value(Option.SLAB_SIZE, SettingsReader::slabBytes), DEFAULT_SLAB_BYTES);
-        Eviction eviction = or(value(Option.EVICTION, Eviction::parse), Eviction.LEARNED);
+        long slabBytes =
+                or(value(options.cache.slabSize, SettingsReader::slabBytes), DEFAULT_SLAB_BYTES);
+        Eviction eviction = or(value(options.cache.eviction, Eviction::parse), Eviction.LEARNED);
         CacheObjective objective = objective(eviction);
         PrefetchMode prefetchMode =
-                or(value(Option.PREFETCH, PrefetchMode::parse), PrefetchMode.THRIFTY);
+                or(value(options.cache.prefetch, PrefetchMode::parse), PrefetchMode.THRIFTY);
         Optional<Settings.Training> training = training();
-        SecurityFiles raftSecurity = new RaftSecurity(arguments, configErrors).read();
+        SecurityFiles raftSecurity = raftSecurity();
         String rejection = Settings.reject(origins, nodes.list(), raftSecurity, objective);
         if (hasOrigins && !rejection.isEmpty()) {
             configErrors.add(
-                    activeOrigins == null ? Option.ORIGINS.flag() : activeOrigins.toString(),
+                    activeOrigins == null
+                            ? options.cache.origins.source()
+                            : activeOrigins.toString(),
                     rejection);
         }
         HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
@@ -103,27 +107,29 @@ final class SettingsReader {
     }
 
     private CacheObjective objective(Eviction eviction) {
-        RawValue raw = arguments.find(Option.OBJECTIVE);
-        CacheObjective objective = value(Option.OBJECTIVE, CacheObjective::parse);
-        if (raw != null && objective != null && eviction.kind() != PolicyKind.LEARNED) {
-            configErrors.add(raw.source(), "only --eviction learned and ppo have an objective");
+
+        CacheObjective objective = value(options.cache.objective, CacheObjective::parse);
+        if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
+            configErrors.add(
+                    options.cache.objective.source(),
+                    "only --eviction learned and ppo have an objective");
         }
         return or(objective, CacheObjective.HITS);
     }
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {
-        RawValue raw = arguments.find(Option.ID);
-        Integer id = value(Option.ID, Nodes::parseId);
+        Options.Value raw = options.node.id;
+        Integer id = value(options.node.id, Nodes::parseId);
         if (nodes.list().isEmpty()) {
             return id == null ? DEFAULT_ID : id;
         }
         String ids =
                 String.join(
                         ", ", nodes.list().stream().map(m -> Integer.toString(m.id())).toList());
-        if (raw == null && nodes.list().size() == 1) {
+        if (!raw.isSet() && nodes.list().size() == 1) {
             return nodes.list().getFirst().id();
         }
-        if (raw == null) {
+        if (!raw.isSet()) {
             configErrors.add("--id", "required; " + nodesFile + " has nodes " + ids);
         } else if (id != null && nodes.find(id) == null) {
             configErrors.add(
@@ -133,17 +139,39 @@ final class SettingsReader {
         return id == null ? DEFAULT_ID : id;
     }
 
+    /** Also loads the files, so that errors in them are reported before the start. */
+    private SecurityFiles raftSecurity() {
+        Path secret = value(options.node.raftSecretFile, SettingsReader::path);
+        Path certificate = value(options.node.raftTlsCert, SettingsReader::path);
+        Path key = value(options.node.raftTlsKey, SettingsReader::path);
+        Path authority = value(options.node.raftTlsCa, SettingsReader::path);
+        TlsFiles tls = null;
+        if (certificate != null && key != null && authority != null) {
+            tls = new TlsFiles(certificate, key, authority);
+        } else if (certificate != null || key != null || authority != null) {
+            configErrors.add(
+                    "--raft-tls-cert",
+                    "requires --raft-tls-cert, --raft-tls-key and --raft-tls-ca together");
+        }
+        SecurityFiles files = new SecurityFiles(secret, tls);
+        try {
+            files.read();
+        } catch (IOException e) {
+            configErrors.add("Raft port security", String.valueOf(e.getMessage()));
+        }
+        return files;
+    }
+
     /** Returns the Raft listen address. Without authentication it must be a loopback address. */
     private HostPort raftListen(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
-        RawValue flag = arguments.find(Option.RAFT_LISTEN);
-        HostPort configured = value(Option.RAFT_LISTEN, HostPort::parse);
+
+        HostPort configured = value(options.node.raftListen, HostPort::parse);
         Nodes.Member member = nodes.find(id);
         HostPort listen = DEFAULT_RAFT_LISTEN;
-        String source = Option.RAFT_LISTEN.flag();
-        if (configured != null && flag != null) {
+        String source = options.node.raftListen.source();
+        if (configured != null) {
             listen = configured;
-            source = flag.source();
         } else if (member != null) {
             listen = member.raft();
             source = nodesFile + ", node " + id;
@@ -159,7 +187,7 @@ final class SettingsReader {
     }
 
     private HostPort listen(Nodes nodes, int id) {
-        HostPort configured = value(Option.EDGE_LISTEN, HostPort::parse);
+        HostPort configured = value(options.edge.edgeListen, HostPort::parse);
         if (configured != null) {
             return configured;
         }
@@ -169,17 +197,17 @@ final class SettingsReader {
     }
 
     private Path dataDirectory(int id) {
-        Path configured = value(Option.DATA_DIR, SettingsReader::path);
+        Path configured = value(options.node.dataDir, SettingsReader::path);
         if (configured != null) {
             return configured.toAbsolutePath().normalize();
         }
-        String state = arguments.environment("XDG_STATE_HOME");
-        String home = arguments.environment("HOME");
+        String state = options.environment("XDG_STATE_HOME");
+        String home = options.environment("HOME");
         // The XDG specification requires relative paths to be ignored.
         if (!state.startsWith("/")) {
             if (!home.startsWith("/")) {
                 configErrors.add(
-                        Option.DATA_DIR.flag(),
+                        options.node.dataDir.source(),
                         "required, because neither XDG_STATE_HOME nor HOME is set");
                 return Path.of("/");
             }
@@ -189,16 +217,16 @@ final class SettingsReader {
     }
 
     private CertificateSource certificates(Path dataDirectory) {
-        Path certificate = value(Option.TLS_CERT, SettingsReader::path);
-        Path key = value(Option.TLS_KEY, SettingsReader::path);
+        Path certificate = value(options.edge.tlsCert, SettingsReader::path);
+        Path key = value(options.edge.tlsKey, SettingsReader::path);
         if (certificate != null && key != null) {
             return new CertificateSource.Files(certificate, key);
         }
         if (certificate != null) {
-            configErrors.add(Option.TLS_CERT.flag(), "requires --tls-key");
+            configErrors.add(options.edge.tlsCert.source(), "requires --tls-key");
         }
         if (key != null) {
-            configErrors.add(Option.TLS_KEY.flag(), "requires --tls-cert");
+            configErrors.add(options.edge.tlsKey.source(), "requires --tls-cert");
         }
         return new CertificateSource.Development(dataDirectory.resolve(Settings.TLS_DIRECTORY));
     }
@@ -209,8 +237,8 @@ final class SettingsReader {
         Map<Limit, Long> values = new EnumMap<>(Limit.class);
         values.put(Limit.MAX_BODY, largestObject);
         values.putAll(nodes.limits());
-        for (RawValue raw : arguments.findAll(Option.LIMIT)) {
-            readLimit(raw, values);
+        for (Options.Value limit : options.edge.limits) {
+            readLimit(String.valueOf(limit.text()), limit.source(), values);
         }
         long body = values.getOrDefault(Limit.MAX_BODY, largestObject);
         if (body > largestObject) {
@@ -223,35 +251,32 @@ final class SettingsReader {
         return Limits.of(values);
     }
 
-    private void readLimit(RawValue raw, Map<Limit, Long> values) {
-        int equals = raw.value().indexOf('=');
+    private void readLimit(String setting, String source, Map<Limit, Long> values) {
+        int equals = setting.indexOf('=');
         if (equals < 0) {
             configErrors.add(
-                    raw.source(),
-                    ConfigErrors.quoted(raw.value())
-                            + ": must be KEY=VALUE, such as idle-timeout=30s");
+                    source,
+                    ConfigErrors.quoted(setting) + ": must be KEY=VALUE, such as idle-timeout=30s");
             return;
         }
-        String key = raw.value().substring(0, equals).strip();
-        String text = raw.value().substring(equals + 1).strip();
+        String key = setting.substring(0, equals).strip();
+        String text = setting.substring(equals + 1).strip();
         Limit limit = Limit.ofKey(key);
         if (limit == null) {
             String suggestion = Suggestion.of(key, LimitValues.KEYS);
-            configErrors.add(
-                    raw.source(), "unknown limit " + ConfigErrors.quoted(key) + suggestion);
+            configErrors.add(source, "unknown limit " + ConfigErrors.quoted(key) + suggestion);
             return;
         }
         try {
             values.put(limit, LimitValues.parse(limit, text));
         } catch (IllegalArgumentException e) {
-            configErrors.add(
-                    raw.source(), key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
+            configErrors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
         }
     }
 
     private Duration drainDelay(HostPort listen) {
         Duration defaultValue = listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY;
-        return or(value(Option.DRAIN_DELAY, SettingsReader::drainDelay), defaultValue);
+        return or(value(options.edge.drainDelay, SettingsReader::drainDelay), defaultValue);
     }
 
     private static Duration drainDelay(String text) {
@@ -265,12 +290,14 @@ final class SettingsReader {
 
     private Optional<Settings.Training> training() {
         Duration every =
-                or(value(Option.TRAIN_EVERY, SettingsReader::trainingInterval), Duration.ZERO);
+                or(
+                        value(options.cache.trainEvery, SettingsReader::trainingInterval),
+                        Duration.ZERO);
         String program = System.getProperty(PROGRAM);
         if (program == null) {
             if (!every.isZero()) {
                 configErrors.add(
-                        Option.TRAIN_EVERY.flag(),
+                        options.cache.trainEvery.source(),
                         "requires that neurod was started with bin/neurod, which also starts the"
                                 + " trainer");
             }
@@ -298,29 +325,30 @@ final class SettingsReader {
 
     private LogSettings log() {
         LogSettings levels =
-                or(value(Option.LOG_LEVEL, LogSettings::parseLevels), LogSettings.DEFAULTS);
-        return levels.with(or(value(Option.LOG_FORMAT, LogSettings::parseFormat), levels.format()));
+                or(value(options.log.logLevel, LogSettings::parseLevels), LogSettings.DEFAULTS);
+        return levels.with(
+                or(value(options.log.logFormat, LogSettings::parseFormat), levels.format()));
     }
 
     private Optional<AccessLogSettings> accessLog(Path dataDirectory, Origins origins) {
         AccessLogSettings.Format format =
                 or(
                         value(
-                                Option.ACCESS_LOG_FORMAT,
+                                options.log.accessLogFormat,
                                 text -> LogSettings.parse(AccessLogSettings.Format.class, text)),
                         AccessLogSettings.Format.JSON);
-        RawValue raw = arguments.find(Option.ACCESS_LOG);
-        if (raw == null) {
+        String target = options.log.accessLog.text();
+        if (target == null) {
             return origins.listeners().isEmpty()
                     ? Optional.empty()
                     : Optional.of(
                             new AccessLogSettings(dataDirectory.resolve("access.log"), format));
         }
-        return switch (raw.value()) {
+        return switch (target) {
             case "off" -> Optional.empty();
             case "-" -> Optional.of(new AccessLogSettings(null, format));
             default ->
-                    Optional.ofNullable(value(Option.ACCESS_LOG, SettingsReader::path))
+                    Optional.ofNullable(value(options.log.accessLog, SettingsReader::path))
                             .map(file -> new AccessLogSettings(file, format));
         };
     }
@@ -349,18 +377,8 @@ final class SettingsReader {
     }
 
     /** Parses an option; returns null if it is not set or invalid. */
-    private <T> @Nullable T value(Option option, Function<String, T> parser) {
-        RawValue raw = arguments.find(option);
-        if (raw == null) {
-            return null;
-        }
-        try {
-            return parser.apply(raw.value());
-        } catch (IllegalArgumentException e) {
-            configErrors.add(
-                    raw.source(), ConfigErrors.quoted(raw.value()) + ": " + e.getMessage());
-            return null;
-        }
+    private <T> @Nullable T value(Options.Value option, Function<String, T> parser) {
+        return option.parse(parser, configErrors);
     }
 
     private static <T> T or(@Nullable T value, T defaultValue) {

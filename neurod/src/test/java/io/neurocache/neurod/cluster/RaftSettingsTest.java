@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.server.ClusterServerConfig;
-import io.neurocache.neurod.config.Arguments;
-import io.neurocache.neurod.config.Option;
-import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.config.TestSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,16 +24,14 @@ class RaftSettingsTest {
                 nodes: { 1: "127.0.0.1:7000" }
                 timing: { election-timeout: 3s, lease: 20s }
                 """);
-        Map<Option, List<String>> flags =
+        Map<String, List<String>> flags =
                 Map.of(
-                        Option.CONFIG, List.of(nodes.toString()),
-                        Option.RAFT_LISTEN, List.of("127.0.0.1:0"),
-                        Option.DATA_DIR, List.of(directory.toString()));
+                        "--config", List.of(nodes.toString()),
+                        "--raft-listen", List.of("127.0.0.1:0"),
+                        "--data-dir", List.of(directory.toString()));
         ClusterServerConfig config =
                 RaftSettings.of(
-                        Settings.read(new Arguments(flags, Map.of())),
-                        "test",
-                        directory.resolve("raft"));
+                        TestSettings.read(flags, Map.of()), "test", directory.resolve("raft"));
 
         assertEquals(Duration.ofSeconds(20), config.lease());
         try (ClusterServer server = new ClusterServer(config)) {

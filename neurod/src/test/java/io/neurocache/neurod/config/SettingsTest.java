@@ -10,8 +10,8 @@ import io.neurocache.edge.tls.CertificateSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,15 +26,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SettingsTest {
     @TempDir Path directory;
 
-    private final Map<Option, List<String>> flags = new EnumMap<>(Option.class);
+    private final Map<String, List<String>> flags = new LinkedHashMap<>();
     private final Map<String, String> environment = new HashMap<>(Map.of("HOME", "/home/me"));
 
-    private void flag(Option option, String... values) {
+    private void flag(String option, String... values) {
         flags.put(option, List.of(values));
     }
 
     private Settings read() throws ConfigException {
-        return Settings.read(new Arguments(flags, environment));
+        return TestSettings.read(flags, environment);
     }
 
     private List<String> errors() {
@@ -48,9 +48,9 @@ final class SettingsTest {
     @Test
     void trainingRequiresTheStartScript() throws ConfigException {
         assertEquals(Optional.empty(), read().training());
-        flag(Option.TRAIN_EVERY, "off");
+        flag("--train-every", "off");
         assertEquals(Optional.empty(), read().training());
-        flag(Option.TRAIN_EVERY, "6h");
+        flag("--train-every", "6h");
         assertTrue(errors().getFirst().contains("bin/neurod"), errors().getFirst());
         System.setProperty("neurocache.program", "/opt/neurocache/bin/neurod");
         try {
@@ -59,7 +59,7 @@ final class SettingsTest {
                             Duration.ofHours(6), Path.of("/opt/neurocache/bin/neurod"));
             assertEquals(Optional.of(expected), read().training());
             assertTrue(read().describe().contains(" train-every=6h "), read().describe());
-            flag(Option.TRAIN_EVERY, "1m");
+            flag("--train-every", "1m");
             assertTrue(
                     errors().getFirst().contains("must be between 10m and 30d, or off"),
                     errors().getFirst());
@@ -70,9 +70,9 @@ final class SettingsTest {
 
     @Test
     void onlyTheLearnedPolicyHasAnObjective() throws Exception {
-        flag(Option.OBJECTIVE, "time");
+        flag("--objective", "time");
         assertEquals(CacheObjective.TIME, read().objective());
-        flag(Option.EVICTION, "lru");
+        flag("--eviction", "lru");
         assertEquals(
                 List.of("--objective: only --eviction learned and ppo have an objective"),
                 errors());
@@ -82,8 +82,8 @@ final class SettingsTest {
     void moneyNeedsThePriceOfAnOrigin() throws Exception {
         String sites = "sites:\n  - hosts: a.example\n    origin: http://b\n";
         Path origins = file("origins.yaml", sites);
-        flag(Option.OBJECTIVE, "money");
-        flag(Option.ORIGINS, origins.toString());
+        flag("--objective", "money");
+        flag("--origins", origins.toString());
         String problem = "--objective money needs to know what an origin charges; ";
         assertEquals(
                 List.of(
@@ -101,7 +101,7 @@ final class SettingsTest {
                                 + ":4:12: price \"9 cents\": must be a price from 0 to 999999, such"
                                 + " as 0.09"),
                 errors());
-        flags.remove(Option.ORIGINS);
+        flags.remove("--origins");
         assertEquals(
                 List.of(
                         "--origins: "
@@ -137,7 +137,7 @@ final class SettingsTest {
                 nodes: [{ id: 7, raft: "127.0.0.1:7007", edge: "10.0.0.1:8001" }]
                 limits: { idle-timeout: 1s, max-uri: 1k, max-header: 2k }
                 """;
-        flag(Option.CONFIG, file("nodes.yaml", nodes).toString());
+        flag("--config", file("nodes.yaml", nodes).toString());
         assertEquals(7, read().id());
         assertEquals(new HostPort("10.0.0.1", 8001), read().listen());
 
@@ -150,8 +150,8 @@ final class SettingsTest {
         assertEquals(new HostPort("localhost", 7008), read().raftListen());
         assertEquals(new HostPort("127.0.0.1", 7007), read().nodes().getFirst().raft());
 
-        flag(Option.EDGE_LISTEN, "127.0.0.1:8003");
-        flag(Option.LIMIT, "max-header=4k", "max-streams=7");
+        flag("--edge-listen", "127.0.0.1:8003");
+        flag("--limit", "max-header=4k", "max-streams=7");
         assertEquals(8003, read().listen().port());
         assertEquals(Duration.ofSeconds(1), read().limits().idleTimeout());
         assertEquals(3 << 10, read().limits().maxUriBytes());
@@ -163,16 +163,16 @@ final class SettingsTest {
     void certificatesForAClusterNeedASecret() throws Exception {
         String nodes =
                 "nodes: [{ id: 1, raft: '127.0.0.1:7001' }, { id: 2, raft: '127.0.0.1:7002' }]";
-        flag(Option.CONFIG, file("nodes.yaml", nodes).toString());
-        flag(Option.ID, "1");
+        flag("--config", file("nodes.yaml", nodes).toString());
+        flag("--id", "1");
         String origins = "{ acme: a@example.com, sites: { www.example.com: 'http://b' } }";
-        flag(Option.ORIGINS, file("origins.yaml", origins).toString());
+        flag("--origins", file("origins.yaml", origins).toString());
         assertTrue(
                 errors().getFirst().contains("acme in a cluster needs --raft-secret-file"),
                 errors()::toString);
 
         String secret = "a-secret-of-thirty-two-characters-or-more";
-        flag(Option.RAFT_SECRET_FILE, file("secret", secret).toString());
+        flag("--raft-secret-file", file("secret", secret).toString());
         assertEquals(
                 Set.of("www.example.com"), Objects.requireNonNull(read().origins().acme()).hosts());
     }
@@ -181,17 +181,17 @@ final class SettingsTest {
     @ValueSource(strings = {"0.0.0.0:7000", "[::]:7000", "10.0.0.1:7000", "db.example:7000"})
     void raftRequiresAuthenticationUnlessItListensOnLoopback(String address) throws Exception {
         String reason = "is not a loopback address; set --raft-secret-file";
-        flag(Option.RAFT_LISTEN, address);
+        flag("--raft-listen", address);
         assertTrue(
                 errors().getFirst().startsWith("--raft-listen: \"" + address), errors()::toString);
         assertTrue(errors().getFirst().contains(reason), errors()::toString);
 
         flags.clear();
-        flag(Option.ID, "2");
-        flag(Option.CONFIG, file("n.yaml", "1: 127.0.0.1:7000\n2: \"" + address + "\"").toString());
+        flag("--id", "2");
+        flag("--config", file("n.yaml", "1: 127.0.0.1:7000\n2: \"" + address + "\"").toString());
         assertTrue(
                 errors().getFirst().contains("n.yaml, node 2: \"" + address), errors()::toString);
-        flag(Option.ID, "1");
+        flag("--id", "1");
         assertEquals(2, read().nodes().size(), "the addresses of other nodes do not matter");
     }
 
@@ -204,13 +204,13 @@ final class SettingsTest {
 
     @Test
     void reportsEveryErrorWithItsOption() throws Exception {
-        flag(Option.ID, "x");
-        flag(Option.SLAB_SIZE, "1m");
-        flag(Option.EVICTION, "clock");
-        flag(Option.EDGE_LISTEN, "8080");
-        flag(Option.TLS_CERT, "cert.pem");
-        flag(Option.LIMIT, "idle", "idle-timeuot=1s", "max-uri=1");
-        flag(Option.ORIGINS, file("origins.yaml", "x: 1").toString());
+        flag("--id", "x");
+        flag("--slab-size", "1m");
+        flag("--eviction", "clock");
+        flag("--edge-listen", "8080");
+        flag("--tls-cert", "cert.pem");
+        flag("--limit", "idle", "idle-timeuot=1s", "max-uri=1");
+        flag("--origins", file("origins.yaml", "x: 1").toString());
         environment.put("NEURO_LOG_LEVEL", "loud");
         environment.put("NEURO_DRAIN_DELAY", "1h");
 
@@ -238,13 +238,13 @@ final class SettingsTest {
     @Test
     void requiresAnIdIfThereAreSeveralNodes() throws Exception {
         String nodes = "1: localhost:7000\n2: localhost:7001\n";
-        flag(Option.CONFIG, file("nodes.yaml", nodes).toString());
+        flag("--config", file("nodes.yaml", nodes).toString());
         assertTrue(errors().getFirst().matches("--id: required; .*nodes.yaml has nodes 1, 2"));
 
         environment.put("NEURO_ID", "3");
         assertTrue(errors().getFirst().matches("NEURO_ID: no node 3 in .*, which has nodes 1, 2"));
 
-        flag(Option.ID, "2");
+        flag("--id", "2");
         assertEquals(2, read().id());
         assertEquals(new HostPort("127.0.0.1", 8080), read().listen());
     }
@@ -268,36 +268,36 @@ final class SettingsTest {
         environment.remove("HOME");
         assertTrue(errors().getFirst().startsWith("--data-dir: required"));
 
-        flag(Option.DATA_DIR, "/data/../srv");
+        flag("--data-dir", "/data/../srv");
         assertEquals(Path.of("/srv"), read().dataDirectory());
     }
 
     @Test
     void anObjectMayTakeUpToAQuarterOfTheSlab() throws Exception {
-        flag(Option.SLAB_SIZE, "64m");
+        flag("--slab-size", "64m");
         assertEquals(16L << 20, read().limits().maxBodyBytes());
 
-        flag(Option.LIMIT, "max-body=1m");
+        flag("--limit", "max-body=1m");
         assertEquals(1L << 20, read().limits().maxBodyBytes());
 
-        flag(Option.LIMIT, "max-body=17m");
+        flag("--limit", "max-body=17m");
         assertEquals(
                 List.of("max-body: 17MiB exceeds a quarter of the slab size, 16MiB"), errors());
     }
 
     @Test
     void aPublicNodeHasADrainDelayByDefault() throws Exception {
-        flag(Option.EDGE_LISTEN, "0.0.0.0:80");
+        flag("--edge-listen", "0.0.0.0:80");
         assertEquals(Duration.ofSeconds(5), read().drainDelay());
 
-        flag(Option.DRAIN_DELAY, "0s");
+        flag("--drain-delay", "0s");
         assertEquals(Duration.ZERO, read().drainDelay());
     }
 
     @Test
     void usesTheConfiguredCertificate() throws Exception {
-        flag(Option.TLS_CERT, "c.pem");
-        flag(Option.TLS_KEY, "k.pem");
+        flag("--tls-cert", "c.pem");
+        flag("--tls-key", "k.pem");
 
         assertEquals(
                 new CertificateSource.Files(Path.of("c.pem"), Path.of("k.pem")),
@@ -306,8 +306,8 @@ final class SettingsTest {
 
     @Test
     void setsLogLevelsByComponent() throws Exception {
-        flag(Option.LOG_LEVEL, "WARN,edge=debug,edge.tls=trace");
-        flag(Option.LOG_FORMAT, "json");
+        flag("--log-level", "WARN,edge=debug,edge.tls=trace");
+        flag("--log-format", "json");
 
         assertEquals(
                 new LogSettings(
@@ -318,7 +318,7 @@ final class SettingsTest {
                         LogSettings.Format.JSON),
                 read().log());
 
-        flag(Option.LOG_LEVEL, "..=debug");
+        flag("--log-level", "..=debug");
         assertTrue(errors().getFirst().contains("is not a component name"));
     }
 

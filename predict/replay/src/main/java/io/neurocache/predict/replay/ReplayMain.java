@@ -12,50 +12,149 @@ import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Parameters;
 
 /** The program {@code neurod replay}. Confined to the thread that runs it. */
+@Command(
+        name = "neurod replay",
+        customSynopsis = "neurod replay FILE... [OPTION...]",
+        usageHelpWidth = 100,
+        sortOptions = false,
+        description = {
+            "",
+            "Finds out which cache is best for a website: reads its access logs and replays the"
+                    + " requests.",
+            "",
+            "Examples:",
+            "  neurod replay /var/log/nginx/access.log*",
+            "  neurod replay access.log --sizes 8GiB --plot sizes.svg",
+            "  neurod replay access.log --objective time",
+            "  neurod replay access.log --price cache=1.5,gb=0.05",
+            "  zstdcat logs/*.zst | neurod replay -",
+            "",
+            "Reads logs of nginx, Apache, Varnish, Caddy, CloudFront, IIS and neurod, also"
+                + " compressed and in",
+            "any order, and CSV with the columns time,client,key,size.",
+            "",
+            "For research:",
+            "  neurod replay trace.csv.gz --sizes 1%%,10%% --policies all -o csv",
+            "  neurod replay access.log --predict --gpt next.model",
+            "",
+        })
 public final class ReplayMain {
     private static final int INVALID_USAGE = 2;
-    private static final int WIDTH = 100;
 
-    private static final String SCHEDULE = "--schedule";
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Access logs, traces, or record/ directories of nodes.")
+    List<Path> files = List.of();
 
-    private static final String[] DESCRIPTION = {
-        "",
-        "Answers which cache is best for a website: reads its access logs and replays the"
-                + " requests.",
-        "",
-        "Examples:",
-        "  neurod replay /var/log/nginx/access.log*",
-        "  neurod replay access.log --sizes 8GiB --plot sizes.svg",
-        "  neurod replay access.log --objective time",
-        "  neurod replay access.log --price cache=1.5,gb=0.05",
-        "  zstdcat logs/*.zst | neurod replay -",
-        "",
-        "Reads logs of nginx, Apache, Varnish, Caddy, CloudFront, IIS and neurod, also compressed"
-                + " and in",
-        "any order, and CSV with the columns time,client,key,size.",
-        "",
-        "For research:",
-        "  neurod replay trace.csv.gz --sizes 1%%,10%% --policies all -o csv",
-        "  neurod replay access.log --predict --gpt next.model",
-        "",
-    };
+    @Option(
+            names = "--sizes",
+            paramLabel = "LIST",
+            description =
+                    "Cache sizes: 8GiB, or 10%% of all objects together. Default: up to eight that"
+                        + " fit the log.")
+    String sizes = "";
+
+    @Option(
+            names = "--policies",
+            paramLabel = "LIST",
+            completionCandidates = Policies.class,
+            description =
+                    "Policies to compare: all, or some of ${COMPLETION-CANDIDATES}. Default:"
+                        + " learned,lru.")
+    String policies = "learned,lru";
+
+    @Option(
+            names = "--objective",
+            paramLabel = "GOAL",
+            description =
+                    "What to save: hits (requests), bytes (traffic), time (that visitors wait), or"
+                        + " money (that origins charge). Default: hits.")
+    Goal goal = Goal.HITS;
+
+    @Option(
+            names = "--price",
+            paramLabel = "LIST",
+            description =
+                    "Prices in any currency, of a GiB of cache for a month, a GB from origins and a"
+                        + " million requests to them. Default:"
+                        + " cache=3,gb=0.09,million-requests=0.40.")
+    String prices = "";
+
+    @Option(
+            names = "--log-format",
+            paramLabel = "FORMAT",
+            description =
+                    "Format of the logs, as in log_format of nginx, LogFormat of Apache or"
+                        + " varnishncsa -F. Only needed for unusual ones.")
+    Optional<String> logFormat = Optional.empty();
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Seed of the random number generator. Default: 1.")
+    long seed = 1;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "Output format: table, csv or json. Default: table.")
+    ReplayOutput output = ReplayOutput.TABLE;
+
+    @Option(
+            names = "--plot",
+            paramLabel = "FILE.svg",
+            description = "Draw the result by cache size.")
+    Optional<Path> plot = Optional.empty();
+
+    @Option(
+            names = "--schedule",
+            paramLabel = "FILE",
+            description =
+                    "For the directory week/ of a node with --eviction ppo: what its agent, whose"
+                        + " choices are in the file schedule, saves when origins fail.")
+    @Nullable Path schedule;
+
+    @Option(
+            names = "--predict",
+            description = "Evaluate the prediction and prefetching of the next object instead.")
+    boolean isPredict;
+
+    @Option(
+            names = "--gpt",
+            paramLabel = "MODEL",
+            description =
+                    "With --predict: evaluate models of neurod train, each on the requests after"
+                        + " its training. Can be repeated.")
+    List<Path> models = List.of();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean isHelp;
+
+    static final class Policies implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return ReplayPolicy.all().stream().map(ReplayPolicy::label).iterator();
+        }
+    }
 
     private ReplayMain() {}
 
@@ -72,29 +171,44 @@ public final class ReplayMain {
      * @return the exit code: 0 success, 1 failure, 2 invalid usage
      */
     static int run(List<String> args, PrintStream out, PrintStream err) {
-        CommandLine commandLine = new CommandLine(spec());
+        ReplayMain program = new ReplayMain();
+        CommandLine line = new CommandLine(program).setCaseInsensitiveEnumValuesAllowed(true);
         try {
-            ParseResult parsed = commandLine.parseArgs(args.toArray(String[]::new));
-            if (parsed.isUsageHelpRequested()) {
-                commandLine.usage(out);
+            if (line.parseArgs(args.toArray(String[]::new)).isUsageHelpRequested()) {
+                line.usage(out);
                 return Replay.OK;
             }
-            ReplayOptions options = options(parsed);
-            if (parsed.hasMatchedOption(SCHEDULE)) {
-                return agent(options, path(parsed.matchedOptionValue(SCHEDULE, "")), out, err);
-            }
-            if (!parsed.hasMatchedOption("--predict")) {
-                return Replay.run(options, out, err, new ProgressLine(err));
-            }
-            List<String> models = parsed.matchedOptionValue("--gpt", List.of());
-            return models.isEmpty()
-                    ? predict(options, out, err)
-                    : gpt(options, models.stream().map(ReplayMain::path).toList(), out, err);
+            return program.replay(out, err);
         } catch (ParameterException e) {
-            return invalidUsage(err, e);
+            return invalidUsage(err, reword(e));
         } catch (IllegalArgumentException e) {
-            return invalidUsage(err, e);
+            return invalidUsage(err, String.valueOf(e.getMessage()));
         }
+    }
+
+    private int replay(PrintStream out, PrintStream err) {
+        List<CacheSize> cacheSizes =
+                sizes.isEmpty()
+                        ? List.of()
+                        : Stream.of(sizes.split(",", -1)).map(CacheSize::parse).toList();
+        ReplayOptions options =
+                new ReplayOptions(
+                        files,
+                        logFormat,
+                        cacheSizes,
+                        ReplayPolicy.parse(policies),
+                        goal,
+                        Prices.parse(prices),
+                        seed,
+                        output,
+                        plot);
+        if (schedule != null) {
+            return agent(options, schedule, out, err);
+        }
+        if (!isPredict) {
+            return Replay.run(options, out, err, new ProgressLine(err));
+        }
+        return models.isEmpty() ? predict(options, out, err) : gpt(options, models, out, err);
     }
 
     /** Reports what the eviction agent of a node saves. */
@@ -104,7 +218,7 @@ public final class ReplayMain {
                 || options.sizes().size() != 1
                 || !(options.sizes().getFirst() instanceof CacheSize.Bytes(long slabBytes))) {
             throw new IllegalArgumentException(
-                    SCHEDULE + " requires the directory week/ of a node, and its --sizes 8GiB");
+                    "--schedule requires the directory week/ of a node, and its --sizes 8GiB");
         }
         try {
             OutageReplay replay = OutageReplay.read(options.files().getFirst());
@@ -180,170 +294,25 @@ public final class ReplayMain {
         return Replay.OK;
     }
 
-    private static int invalidUsage(PrintStream err, RuntimeException e) {
-        err.println("error: " + e.getMessage());
+    private static int invalidUsage(PrintStream err, String message) {
+        err.println("error: " + message);
         err.println("hint: neurod replay --help lists all options");
         return INVALID_USAGE;
     }
 
-    private static CommandSpec spec() {
-        CommandSpec spec = CommandSpec.create().name("neurod replay");
-        spec.usageMessage()
-                .width(WIDTH)
-                .customSynopsis("neurod replay FILE... [OPTION...]")
-                .description(DESCRIPTION)
-                .sortOptions(false);
-        spec.addPositional(
-                PositionalParamSpec.builder()
-                        .paramLabel("FILE")
-                        .arity("0..*")
-                        .type(List.class)
-                        .auxiliaryTypes(String.class)
-                        .description("Access logs, traces, or record/ directories of nodes.")
-                        .build());
-        option(
-                spec,
-                "LIST",
-                "Cache sizes: 8GiB, or 10%% of all objects together. Default: up to eight that fit"
-                        + " the log.",
-                "--sizes");
-        option(
-                spec,
-                "LIST",
-                "Policies to compare: all, or some of " + labels() + ". Default: learned,lru.",
-                "--policies");
-        option(
-                spec,
-                "GOAL",
-                "What to save: hits (requests), bytes (traffic), time (that visitors wait), or"
-                        + " money (that origins charge). Default: hits.",
-                "--objective");
-        option(
-                spec,
-                "LIST",
-                "Prices in any currency, of a GiB of cache for a month, a GB from origins and a"
-                        + " million requests to them. Default:"
-                        + " cache=3,gb=0.09,million-requests=0.40.",
-                "--price");
-        option(
-                spec,
-                "FORMAT",
-                "Format of the logs, as in log_format of nginx, LogFormat of Apache or varnishncsa"
-                        + " -F. Only needed for unusual ones.",
-                "--log-format");
-        option(spec, "N", "Seed of the random number generator. Default: 1.", "--seed");
-        option(
-                spec,
-                "FORMAT",
-                "Output format: table, csv or json. Default: table.",
-                "-o",
-                "--output");
-        option(spec, "FILE.svg", "Draw the result by cache size.", "--plot");
-        option(
-                spec,
-                "FILE",
-                "For the directory week/ of a node with --eviction ppo: what its agent, whose"
-                        + " choices are in the file schedule, saves when origins fail.",
-                SCHEDULE);
-        spec.addOption(
-                OptionSpec.builder("--predict")
-                        .type(boolean.class)
-                        .arity("0")
-                        .description(
-                                "Evaluate the prediction and prefetching of the next object"
-                                        + " instead.")
-                        .build());
-        spec.addOption(
-                OptionSpec.builder("--gpt")
-                        .paramLabel("MODEL")
-                        .type(List.class)
-                        .auxiliaryTypes(String.class)
-                        .arity("1")
-                        .description(
-                                "With --predict: evaluate models of neurod train, each on the"
-                                        + " requests after its training. Can be repeated.")
-                        .build());
-        spec.addOption(
-                OptionSpec.builder("-h", "--help")
-                        .type(boolean.class)
-                        .arity("0")
-                        .usageHelp(true)
-                        .description("Print this help.")
-                        .build());
-        return spec;
-    }
-
-    private static String labels() {
-        return ReplayPolicy.all().stream()
-                .map(ReplayPolicy::label)
-                .collect(Collectors.joining(", "));
-    }
-
-    private static void option(CommandSpec spec, String label, String help, String... names) {
-        spec.addOption(
-                OptionSpec.builder(names)
-                        .paramLabel(label)
-                        .type(String.class)
-                        .arity("1")
-                        .description(help)
-                        .build());
-    }
-
-    private static ReplayOptions options(ParseResult parsed) {
-        List<String> files = parsed.matchedPositionalValue(0, List.of());
-        String plot = parsed.matchedOptionValue("--plot", "");
-        return new ReplayOptions(
-                files.stream().map(ReplayMain::path).toList(),
-                Optional.ofNullable(parsed.matchedOptionValue("--log-format", (String) null)),
-                sizes(parsed.matchedOptionValue("--sizes", "")),
-                ReplayPolicy.parse(parsed.matchedOptionValue("--policies", "learned,lru")),
-                one(parsed, "--objective", "hits", Goal.values()),
-                Prices.parse(parsed.matchedOptionValue("--price", "")),
-                seed(parsed.matchedOptionValue("--seed", "1")),
-                one(parsed, "--output", "table", ReplayOutput.values()),
-                plot.isEmpty() ? Optional.empty() : Optional.of(path(plot)));
-    }
-
-    private static Path path(String text) {
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a valid path", e);
+    /** Rewords picocli's messages about invalid values, which name Java types. */
+    private static String reword(ParameterException e) {
+        if (!(e.getArgSpec() instanceof OptionSpec option)
+                || e.getValue() == null
+                || !(option.type().isEnum() || option.type() == long.class)) {
+            return String.valueOf(e.getMessage());
         }
-    }
-
-    private static List<CacheSize> sizes(String text) {
-        List<CacheSize> sizes = new ArrayList<>();
-        for (String size : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-            sizes.add(CacheSize.parse(size));
-        }
-        return sizes;
-    }
-
-    private static long seed(String text) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(
-                    "--seed must be a whole number, not \"" + text + "\"", e);
-        }
-    }
-
-    private static <E extends Enum<E>> E one(
-            ParseResult parsed, String option, String defaultValue, E[] values) {
-        String text = parsed.matchedOptionValue(option, defaultValue);
-        Function<E, String> word = value -> value.name().toLowerCase(Locale.ROOT);
-        for (E value : values) {
-            if (word.apply(value).equals(text)) {
-                return value;
-            }
-        }
-        throw new IllegalArgumentException(
-                option
-                        + " must be one of "
-                        + Arrays.stream(values).map(word).collect(Collectors.joining(", "))
-                        + ", not \""
-                        + text
-                        + "\"");
+        String expected =
+                option.type().isEnum()
+                        ? "one of "
+                                + String.join(", ", option.completionCandidates())
+                                        .toLowerCase(Locale.ROOT)
+                        : "a whole number";
+        return "%s must be %s, not \"%s\"".formatted(option.longestName(), expected, e.getValue());
     }
 }

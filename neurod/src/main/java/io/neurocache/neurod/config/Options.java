@@ -1,0 +1,356 @@
+package io.neurocache.neurod.config;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The command line of {@code neurod}, and the environment that completes it: {@code --slab-size} is
+ * also {@code NEURO_SLAB_SIZE}. Values stay text, so that {@link SettingsReader} can report all
+ * errors at once. Not modified after {@link #parse}.
+ */
+@Command(
+        name = "neurod",
+        usageHelpWidth = 100,
+        sortOptions = false,
+        customSynopsis = {
+            "neurod [OPTION...]",
+            "neurod replay FILE... [OPTION...]",
+            "neurod train --trace FILE... --out FILE [OPTION...]"
+        },
+        description = {
+            "",
+            "Runs a NeuroCache node, an HTTP cache for your own servers.",
+            "",
+            "Examples:",
+            "  neurod                                        start one node on 127.0.0.1:8080",
+            "  neurod --origins origins.yaml                 cache responses of your web servers",
+            "  neurod --origins origins.yaml --check-config  check the configuration",
+            "  neurod --id 2 --config nodes.yaml             start a node of a cluster",
+            "  neurod replay access.log                      which cache is best for your traffic",
+            "  neurod --edge-listen 0.0.0.0:8080 --tls-cert cert.pem --tls-key key.pem",
+            "",
+            "Every option has an environment variable: --slab-size is NEURO_SLAB_SIZE. Options"
+                    + " override",
+            "variables, variables override files. Sizes look like 512MiB or 1g, durations like"
+                + " 30s.",
+        },
+        footer = {
+            "",
+            "Signals: HUP reloads origins.yaml, the certificates and the secret. TERM and INT shut"
+                + " down gracefully, a second one exits immediately.",
+            "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
+        })
+public final class Options {
+    @ArgGroup(validate = false, heading = "%nNode:%n")
+    NodeGroup node = new NodeGroup();
+
+    @ArgGroup(validate = false, heading = "%nCache:%n")
+    CacheGroup cache = new CacheGroup();
+
+    @ArgGroup(validate = false, heading = "%nEdge:%n")
+    EdgeGroup edge = new EdgeGroup();
+
+    @ArgGroup(validate = false, heading = "%nLog:%n")
+    LogGroup log = new LogGroup();
+
+    @ArgGroup(validate = false, heading = "%nOther:%n")
+    OtherGroup other = new OtherGroup();
+
+    private final Map<String, String> environment;
+
+    static final class NodeGroup {
+        @Option(
+                names = "--id",
+                paramLabel = "N",
+                description = "Node id. Default: 1, or the only id in --config.")
+        Value id = Value.NONE;
+
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                description = "nodes.yaml: node addresses and limits. Default: none.")
+        Value config = Value.NONE;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                description =
+                        "Data directory. Default: ~/.local/state/neurocache/<id>, or under"
+                            + " $XDG_STATE_HOME.")
+        Value dataDir = Value.NONE;
+
+        @Option(
+                names = "--raft-listen",
+                paramLabel = "HOST:PORT",
+                description =
+                        "Listen address for Raft. Requires a secret or TLS unless it is a loopback"
+                            + " address. Default: from --config, else 127.0.0.1:7000.")
+        Value raftListen = Value.NONE;
+
+        @Option(
+                names = "--raft-secret-file",
+                paramLabel = "FILE",
+                description = "File with the shared secret for the Raft port. Default: none.")
+        Value raftSecretFile = Value.NONE;
+
+        @Option(
+                names = "--raft-tls-cert",
+                paramLabel = "FILE",
+                description =
+                        "This node's certificate for the Raft port (PEM). Default: none, no TLS.")
+        Value raftTlsCert = Value.NONE;
+
+        @Option(
+                names = "--raft-tls-key",
+                paramLabel = "FILE",
+                description = "Private key for --raft-tls-cert (PKCS#8 PEM).")
+        Value raftTlsKey = Value.NONE;
+
+        @Option(
+                names = "--raft-tls-ca",
+                paramLabel = "FILE",
+                description = "CA certificate that signed the certificates of all nodes (PEM).")
+        Value raftTlsCa = Value.NONE;
+    }
+
+    static final class CacheGroup {
+        @Option(
+                names = "--origins",
+                paramLabel = "FILE",
+                description =
+                        "origins.yaml: routes to the origin servers. Default: none, only uploaded"
+                            + " objects are served.")
+        Value origins = Value.NONE;
+
+        @Option(
+                names = "--slab-size",
+                paramLabel = "SIZE",
+                description = "Cache size, on disk and in memory, 8MiB to 256GiB. Default: 1GiB.")
+        Value slabSize = Value.NONE;
+
+        @Option(
+                names = "--eviction",
+                paramLabel = "POLICY",
+                completionCandidates = Policies.class,
+                description = "${COMPLETION-CANDIDATES}. Default: learned.")
+        Value eviction = Value.NONE;
+
+        @Option(
+                names = "--objective",
+                paramLabel = "GOAL",
+                description =
+                        "Goal of learned eviction: hits, bytes, time or money. Default: hits.")
+        Value objective = Value.NONE;
+
+        @Option(
+                names = "--prefetch",
+                paramLabel = "MODE",
+                description = "Prefetching: off, thrifty or normal. Default: thrifty.")
+        Value prefetch = Value.NONE;
+
+        @Option(
+                names = "--train-every",
+                paramLabel = "DURATION",
+                description =
+                        "Train a prediction model at most this often, 10m to 30d. Default: off.")
+        Value trainEvery = Value.NONE;
+    }
+
+    static final class EdgeGroup {
+        @Option(
+                names = "--edge-listen",
+                paramLabel = "HOST:PORT",
+                description =
+                        "Listen address for HTTP, TCP and UDP. Default: from --config, else"
+                            + " 127.0.0.1:8080.")
+        Value edgeListen = Value.NONE;
+
+        @Option(
+                names = "--tls-cert",
+                paramLabel = "FILE",
+                description =
+                        "Certificate chain (PEM). Default: a development certificate in the data"
+                            + " directory.")
+        Value tlsCert = Value.NONE;
+
+        @Option(
+                names = "--tls-key",
+                paramLabel = "FILE",
+                description = "Private key for --tls-cert (PEM, not encrypted).")
+        Value tlsKey = Value.NONE;
+
+        @Option(
+                names = "--limit",
+                paramLabel = "KEY=VALUE",
+                split = ",",
+                hideParamSyntax = true,
+                completionCandidates = LimitKeys.class,
+                description =
+                        "Client limit, such as idle-timeout=30s; can be repeated. Keys:"
+                            + " ${COMPLETION-CANDIDATES}.")
+        List<Value> limits = List.of();
+
+        @Option(
+                names = "--drain-delay",
+                paramLabel = "DURATION",
+                description =
+                        "On shutdown, how long /health returns 503 before the node stops accepting"
+                            + " connections, 0s to 10m. Default: 0s on loopback, else 5s.")
+        Value drainDelay = Value.NONE;
+    }
+
+    static final class LogGroup {
+        @Option(
+                names = "--log-level",
+                paramLabel = "LEVEL",
+                description = "error, warn, info, debug or trace, or edge=debug. Default: info.")
+        Value logLevel = Value.NONE;
+
+        @Option(
+                names = "--log-format",
+                paramLabel = "FORMAT",
+                description = "Log format: plain or json. Default: plain.")
+        Value logFormat = Value.NONE;
+
+        @Option(
+                names = "--access-log",
+                paramLabel = "FILE",
+                description = "Access log, - for standard output, or off. Default: on for sites.")
+        Value accessLog = Value.NONE;
+
+        @Option(
+                names = "--access-log-format",
+                paramLabel = "FORMAT",
+                description = "json or combined. Default: json.")
+        Value accessLogFormat = Value.NONE;
+    }
+
+    static final class OtherGroup {
+        @Option(
+                names = "--check-config",
+                description = "Check the configuration and exit with 0 or 2.")
+        boolean isCheck;
+
+        @Option(names = "--version", versionHelp = true, description = "Print the version.")
+        boolean isVersion;
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Print this help.")
+        boolean isHelp;
+    }
+
+    static final class Policies implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Arrays.stream(Eviction.values()).map(Eviction::label).iterator();
+        }
+    }
+
+    static final class LimitKeys implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return LimitValues.KEYS.iterator();
+        }
+    }
+
+    /**
+     * The value of an option.
+     *
+     * @param source the flag or variable that set it; the flag if none did
+     * @param text null if it is not set
+     */
+    record Value(String source, @Nullable String text) {
+        static final Value NONE = new Value("", null);
+
+        boolean isSet() {
+            return text != null;
+        }
+
+        /** Converts the value; returns null if it is not set, or if it is invalid and reported. */
+        <T> @Nullable T parse(Function<String, T> parser, ConfigErrors errors) {
+            try {
+                return text == null ? null : parser.apply(text);
+            } catch (IllegalArgumentException e) {
+                errors.add(
+                        source, ConfigErrors.quoted(String.valueOf(text)) + ": " + e.getMessage());
+                return null;
+            }
+        }
+    }
+
+    private Options(Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
+    }
+
+    /**
+     * Parses a command line. Flags win over variables, and an empty variable counts as not set.
+     *
+     * @throws ParameterException if an option is unknown, lacks its value or is repeated
+     */
+    public static Options parse(List<String> args, Map<String, String> environment) {
+        Options options = new Options(environment);
+        CommandLine line =
+                new CommandLine(options)
+                        .registerConverter(Value.class, text -> new Value("", text))
+                        .setOverwrittenOptionsAllowed(true);
+        line.parseArgs(args.toArray(String[]::new));
+        for (OptionSpec option : line.getCommandSpec().options()) {
+            if (option.auxiliaryTypes()[0] == Value.class) {
+                options.complete(option, line);
+            }
+        }
+        return options;
+    }
+
+    /** Sets the field of an option to its values with their sources. */
+    private void complete(OptionSpec option, CommandLine line) {
+        String flag = option.longestName();
+        List<String> given = option.stringValues();
+        if (given.size() > 1 && !option.isMultiValue()) {
+            throw new ParameterException(
+                    line, flag + " was given " + given.size() + " times, expected once");
+        }
+        String variable = "NEURO_" + flag.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
+        String inherited = environment(variable);
+        List<Value> values = new ArrayList<>();
+        if (!inherited.isEmpty()) {
+            for (String text : inherited.split(",", option.isMultiValue() ? -1 : 1)) {
+                values.add(new Value(variable, text));
+            }
+        }
+        given.forEach(text -> values.add(new Value(flag, text)));
+        Value last = values.isEmpty() ? new Value(flag, null) : values.getLast();
+        option.setValue(option.isMultiValue() ? values : last);
+    }
+
+    /** Returns an environment variable, or "" if it is not set. */
+    String environment(String variable) {
+        return environment.getOrDefault(variable, "");
+    }
+
+    public boolean isCheck() {
+        return other.isCheck;
+    }
+
+    public boolean isVersion() {
+        return other.isVersion;
+    }
+
+    public boolean isHelp() {
+        return other.isHelp;
+    }
+}
