@@ -49,7 +49,7 @@ public final class CacheOriginsCommand implements Action {
         for (AdminReply.Route route : routes.routes()) {
             String host = route.host().isEmpty() ? "*" : route.host();
             for (String origin : route.origins()) {
-                List<String> row = new ArrayList<>(List.of(route.pattern(), host, origin));
+                List<String> row = new ArrayList<>(List.of(route.rule().pattern(), host, origin));
                 row.addAll(states.getOrDefault(origin, List.of("-", "-", "unknown")));
                 rows.add(row);
             }

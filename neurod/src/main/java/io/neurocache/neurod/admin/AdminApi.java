@@ -1,6 +1,9 @@
 package io.neurocache.neurod.admin;
 
 import ch.qos.logback.classic.Level;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.ClusterAccess;
@@ -15,8 +18,6 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.events.NodeEvents;
-import io.neurocache.neurod.json.JsonFields;
-import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.slab.SlabMap;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -41,6 +43,7 @@ final class AdminApi {
     private static final int DEFAULT_TOP = 50;
     private static final int DEFAULT_SECONDS = 10;
     private static final int MAX_BODY_BYTES = 64 << 10;
+    private static final Map<String, Boolean> OK = Map.of("ok", true);
 
     private final Edge edge;
     private final AccessControl accessControl;
@@ -88,14 +91,13 @@ final class AdminApi {
     void handle(Exchange exchange, String path) {
         switch (path) {
             case "/admin/origins" ->
-                    read(exchange, () -> bytes(exchange, OriginsJson.render(origins.routes())));
+                    read(exchange, () -> json(exchange, OriginsJson.routes(origins.routes())));
             case "/admin/slab" -> read(exchange, () -> slab(exchange));
             case "/admin/top" -> read(exchange, () -> top(exchange));
             case "/admin/object" -> read(exchange, () -> object(exchange));
             case "/admin/explain" -> read(exchange, () -> explain(exchange));
             case "/admin/purge" -> read(exchange, () -> purge(exchange));
-            case "/admin/host" ->
-                    read(exchange, () -> bytes(exchange, diagnosticsApi.host().bytes()));
+            case "/admin/host" -> read(exchange, () -> json(exchange, diagnosticsApi.host()));
             case "/admin/names" -> read(exchange, () -> names(exchange));
             case "/admin/logs" -> read(exchange, () -> logs(exchange));
             case "/admin/threads" ->
@@ -117,7 +119,7 @@ final class AdminApi {
             case "/admin/training" -> training(exchange);
             case "/admin/config" -> config(exchange);
             case "/admin/config/history" -> read(exchange, () -> configApi.history(exchange));
-            default -> responses.text(exchange, 404, "Page not found.", Fields.EMPTY);
+            default -> responses.text(exchange, 404, "Page not found.");
         }
     }
 
@@ -133,31 +135,28 @@ final class AdminApi {
         return responses.isAllowed(accessControl, scope, exchange);
     }
 
-    private void bytes(Exchange exchange, byte[] json) {
-        responses.send(exchange, 200, Responses.JSON, json, Fields.EMPTY);
+    private void json(Exchange exchange, Object body) {
+        responses.json(exchange, 200, body);
     }
 
     private void slab(Exchange exchange) {
         SlabMap map = edge.storageMap(1);
-        JsonFields fields =
-                new JsonFields().number("page_bytes", map.pageBytes()).number("pages", map.pages());
-        fields.objects("classes", map.classes().stream().map(AdminApi::sizeClass).toList());
-        bytes(exchange, fields.bytes());
-    }
-
-    private static JsonFields sizeClass(SlabMap.SizeClass sizeClass) {
-        return new JsonFields()
-                .number("class_bytes", sizeClass.slotBytes())
-                .number("pages", sizeClass.pages())
-                .number("slots", sizeClass.slots())
-                .number("used_slots", sizeClass.usedSlots());
+        List<AdminReply.SizeClass> classes =
+                map.classes().stream()
+                        .map(each ->
+                                new AdminReply.SizeClass(
+                                        each.slotBytes(),
+                                        each.pages(),
+                                        each.slots(),
+                                        each.usedSlots()))
+                        .toList();
+        json(exchange, new AdminReply.Slab(map.pageBytes(), map.pages(), classes));
     }
 
     private void top(Exchange exchange) {
         int limit = number(exchange, "limit", DEFAULT_TOP, MAX_TOP);
         if (limit > 0) {
-            catalogApi.top(
-                    limit, json -> exchange.eventLoop().execute(() -> bytes(exchange, json)));
+            catalogApi.top(limit, responses.jsonLater(exchange));
         }
     }
 
@@ -179,7 +178,7 @@ final class AdminApi {
         if (number < 1 || number > max) {
             String message =
                     "The query parameter \"" + name + "\" must be between 1 and " + max + ".";
-            responses.text(exchange, 400, message, Fields.EMPTY);
+            responses.text(exchange, 400, message);
             return 0;
         }
         return number;
@@ -196,7 +195,7 @@ final class AdminApi {
                     ? edge.names().storedKeys(parameter(exchange.request(), "key", ""))
                     : edge.names().storedPrefixes(prefix);
         } catch (IllegalArgumentException e) {
-            responses.text(exchange, 400, "Invalid name: " + e.getMessage() + ".", Fields.EMPTY);
+            responses.text(exchange, 400, "Invalid name: " + e.getMessage() + ".");
             return List.of();
         }
     }
@@ -204,31 +203,21 @@ final class AdminApi {
     private void names(Exchange exchange) {
         List<String> names = storedNames(exchange);
         if (!names.isEmpty()) {
-            bytes(exchange, new JsonFields().texts("names", names).bytes());
+            json(exchange, new AdminReply.Names(names));
         }
     }
 
     private void object(Exchange exchange) {
         List<String> keys = storedNames(exchange);
-        if (keys.isEmpty()) {
-            return;
+        if (!keys.isEmpty()) {
+            Runnable missing =
+                    () -> responses.text(exchange, 404, "This object is not cached on any edge.");
+            catalogApi.object(
+                    keys,
+                    edge.inspector(),
+                    responses.jsonLater(exchange),
+                    () -> exchange.eventLoop().execute(missing));
         }
-        catalogApi.object(
-                keys,
-                edge.inspector(),
-                json ->
-                        exchange.eventLoop()
-                                .execute(() -> {
-                                    if (json.length == 0) {
-                                        responses.text(
-                                                exchange,
-                                                404,
-                                                "This object is not cached on any edge.",
-                                                Fields.EMPTY);
-                                    } else {
-                                        bytes(exchange, json);
-                                    }
-                                }));
     }
 
     private void explain(Exchange exchange) {
@@ -243,10 +232,10 @@ final class AdminApi {
         Level level = Level.toLevel(parameter(request, "level", "info"), Level.OFF);
         if (!after.matches("\\d{1,18}") || level == Level.OFF) {
             String message = "\"after\" takes a number, \"level\" error, warn, info or debug.";
-            responses.text(exchange, 400, message, Fields.EMPTY);
+            responses.text(exchange, 400, message);
         } else {
             int node = cluster.status().node();
-            bytes(exchange, diagnosticsApi.logs(node, Long.parseLong(after), level).bytes());
+            json(exchange, diagnosticsApi.logs(node, Long.parseLong(after), level));
         }
     }
 
@@ -255,11 +244,10 @@ final class AdminApi {
         String key = parameter(exchange.request(), "key", "");
         String prefix = parameter(exchange.request(), "prefix", "");
         boolean isAll = parameter(exchange.request(), "all", "").equals("true");
-        Consumer<byte[]> callback =
-                json -> exchange.eventLoop().execute(() -> bytes(exchange, json));
+
         if (Stream.of(!key.isEmpty(), !prefix.isEmpty(), isAll).filter(each -> each).count() != 1) {
             String message = "Specify \"key\", \"prefix\" or \"all=true\". Tags cannot be counted.";
-            responses.text(exchange, 400, message, Fields.EMPTY);
+            responses.text(exchange, 400, message);
             return;
         }
         List<String> names = isAll ? List.of("") : storedNames(exchange);
@@ -267,9 +255,9 @@ final class AdminApi {
             return;
         }
         if (key.isEmpty()) {
-            catalogApi.countPrefixes(names, callback);
+            catalogApi.countPrefixes(names, responses.jsonLater(exchange));
         } else {
-            catalogApi.countKeys(names, callback);
+            catalogApi.countKeys(names, responses.jsonLater(exchange));
         }
     }
 
@@ -299,7 +287,7 @@ final class AdminApi {
                                 @Nullable Scope scope =
                                         accessControl.scopeOf(request, exchange::isFromOwnUser);
                                 String name = String.valueOf(scope).toLowerCase(Locale.ROOT);
-                                bytes(exchange, new JsonFields().text("scope", name).bytes());
+                                json(exchange, Map.of("scope", name));
                             });
             case "POST" -> {
                 if (isAllowed(exchange, Scope.READ)) {
@@ -339,7 +327,7 @@ final class AdminApi {
             } else {
                 String message =
                         "If-Match must have the version that this one replaces, 0 for the first.";
-                responses.text(exchange, 428, message, Fields.EMPTY);
+                responses.text(exchange, 428, message);
             }
         }
     }
@@ -363,10 +351,12 @@ final class AdminApi {
     private void trainingStatus(Exchange exchange) {
         if (training.isEmpty()) {
             String message = "Start this node with bin/neurod, which also starts the trainer.";
-            responses.text(exchange, 409, message, Fields.EMPTY);
+            responses.text(exchange, 409, message);
         } else {
-            JsonFields fields = new JsonFields().text("result", training.get().lastResult());
-            bytes(exchange, fields.truth("failed", training.get().hasFailed()).bytes());
+            json(
+                    exchange,
+                    new AdminReply.Training(
+                            training.get().lastResult(), training.get().hasFailed()));
         }
     }
 
@@ -389,8 +379,9 @@ final class AdminApi {
         String text;
         try {
             text =
-                    JsonReader.text(
-                            JsonReader.object(new String(body, StandardCharsets.UTF_8)), "text");
+                    AdminJson.read(new String(body, StandardCharsets.UTF_8), ObjectNode.class)
+                            .path("text")
+                            .textValue();
         } catch (IOException e) {
             error(
                     exchange,
@@ -399,11 +390,11 @@ final class AdminApi {
                     "the body must be a JSON object with a \"text\"");
             return;
         }
-        if (text.isBlank() || text.length() > Annotations.MAX_CHARS) {
+        if (text == null || text.isBlank() || text.length() > Annotations.MAX_CHARS) {
             String message = "text must have 1 to " + Annotations.MAX_CHARS + " characters";
             error(exchange, 400, "InvalidRequest", message);
         } else if (events.annotate(text, System.currentTimeMillis())) {
-            responses.json(exchange, 201, "{\"ok\":true}\n");
+            responses.json(exchange, 201, OK);
         } else {
             String message = "there are already " + Annotations.MAX + " annotations in 7 days";
             error(exchange, 429, "Overloaded", message);
@@ -428,7 +419,7 @@ final class AdminApi {
                     error(exchange, status(code), code.text(), message);
             case Reply.NotLeader(String _, String message) ->
                     error(exchange, 503, "NotLeader", message);
-            default -> responses.json(exchange, 200, "{\"ok\":true}\n");
+            default -> json(exchange, OK);
         }
     }
 
@@ -444,8 +435,8 @@ final class AdminApi {
         };
     }
 
-    private void error(Exchange exchange, int status, String code, @Nullable String message) {
-        JsonFields error = new JsonFields().text("code", code).text("message", "" + message);
-        responses.json(exchange, status, new JsonFields().object("error", error).object() + "\n");
+    private void error(Exchange exchange, int status, String code, String message) {
+        record Failure(String code, String message) {}
+        responses.json(exchange, status, Map.of("error", new Failure(code, message)));
     }
 }

@@ -2,13 +2,15 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheInspector;
-import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.raft.ByteString;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -20,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries the cluster's catalog of cached objects for the dashboard and renders the results as
- * JSON. Callbacks run on Raft's event loop.
+ * Queries the cluster's catalog of cached objects for the dashboard. Callbacks run on Raft's event
+ * loop.
  */
 final class CatalogApi {
     /** Entries read in one iteration of Raft's event loop. */
@@ -46,23 +48,48 @@ final class CatalogApi {
 
     private final ClusterAccess cluster;
 
+    /** An entry of the catalog. */
+    record Entry(
+            String key,
+            long size,
+            long requests,
+            long expiresMs,
+            String sha256,
+            List<Integer> edges) {}
+
+    /** The most requested objects, and whether the whole catalog was read. */
+    record Top(List<Entry> objects, boolean complete) {}
+
+    /**
+     * One object.
+     *
+     * @param entry an {@link Entry}, or a {@link Key} if no edge has reported the object
+     * @param here null if this edge does not have it
+     */
+    record Found(@JsonUnwrapped Record entry, @Nullable Copy here) {}
+
+    record Key(String key) {}
+
+    /** The copy on this edge, and when it was stored. */
+    record Copy(boolean fresh, long stored, long bytes) {}
+
     CatalogApi(ClusterAccess cluster) {
         this.cluster = cluster;
     }
 
     /** Finds the most requested objects. */
-    void top(int limit, Consumer<byte[]> callback) {
+    void top(int limit, Consumer<Top> callback) {
         new Search(limit, callback).next(ByteString.EMPTY);
     }
 
     /** Scans the catalog page by page and keeps the most requested entries. */
     private final class Search {
         private final int limit;
-        private final Consumer<byte[]> callback;
+        private final Consumer<Top> callback;
         private final PriorityQueue<CacheEntry> best = new PriorityQueue<>(LEAST_USED);
         private int scanned;
 
-        Search(int limit, Consumer<byte[]> callback) {
+        Search(int limit, Consumer<Top> callback) {
             this.limit = limit;
             this.callback = callback;
         }
@@ -83,7 +110,7 @@ final class CatalogApi {
             if (isEnd || scanned >= MAX_SCANNED) {
                 List<CacheEntry> found = new ArrayList<>(best);
                 found.sort(LEAST_USED.reversed());
-                callback.accept(render(found, isEnd));
+                callback.accept(new Top(found.stream().map(CatalogApi::entry).toList(), isEnd));
             } else {
                 next(entries.getLast().key());
             }
@@ -91,13 +118,13 @@ final class CatalogApi {
     }
 
     /** Counts what a purge of keys would remove. */
-    void countKeys(List<String> keys, Consumer<byte[]> callback) {
+    void countKeys(List<String> keys, Consumer<AdminReply.PurgeCount> callback) {
         cluster.findCacheEntries(
                 keys(keys),
                 found -> {
                     Count count = new Count();
                     found.forEach(count::add);
-                    callback.accept(count.render(true));
+                    callback.accept(count.result(true));
                 });
     }
 
@@ -106,7 +133,7 @@ final class CatalogApi {
     }
 
     /** Counts what a purge of prefixes, at least one, would remove. */
-    void countPrefixes(List<String> prefixes, Consumer<byte[]> callback) {
+    void countPrefixes(List<String> prefixes, Consumer<AdminReply.PurgeCount> callback) {
         new PrefixCount(keys(prefixes), callback).next();
     }
 
@@ -129,25 +156,20 @@ final class CatalogApi {
             }
         }
 
-        byte[] render(boolean isComplete) {
-            return new JsonFields()
-                    .number("objects", objects)
-                    .number("bytes", bytes)
-                    .numbers("edges", edges.stream().mapToInt(Integer::intValue).toArray())
-                    .truth("complete", isComplete)
-                    .bytes();
+        AdminReply.PurgeCount result(boolean isComplete) {
+            return new AdminReply.PurgeCount(objects, bytes, List.copyOf(edges), isComplete);
         }
     }
 
     /** Scans the entries of each prefix page by page. */
     private final class PrefixCount {
         private final Iterator<ByteString> prefixes;
-        private final Consumer<byte[]> callback;
+        private final Consumer<AdminReply.PurgeCount> callback;
         private final Count count = new Count();
         private ByteString prefix = ByteString.EMPTY;
         private int scanned;
 
-        PrefixCount(List<ByteString> prefixes, Consumer<byte[]> callback) {
+        PrefixCount(List<ByteString> prefixes, Consumer<AdminReply.PurgeCount> callback) {
             this.prefixes = prefixes.iterator();
             this.callback = callback;
         }
@@ -164,26 +186,24 @@ final class CatalogApi {
             if (isEnd && prefixes.hasNext()) {
                 next();
             } else if (isEnd || scanned >= MAX_SCANNED) {
-                callback.accept(count.render(isEnd));
+                callback.accept(count.result(isEnd));
             } else {
                 cluster.listCacheEntries(prefix, entries.getLast().key(), PAGE, this::page);
             }
         }
     }
 
-    private static byte[] render(List<CacheEntry> entries, boolean isComplete) {
-        return new JsonFields()
-                .objects("objects", entries.stream().map(CatalogApi::entry).toList())
-                .truth("complete", isComplete)
-                .bytes();
-    }
-
     /**
-     * Finds one object. Passes an empty array if it is not cached anywhere.
+     * Finds one object.
      *
      * @param keys under which it may be stored, the most likely first
+     * @param onMissing runs instead of the callback if it is not cached anywhere
      */
-    void object(List<String> keys, CacheInspector cacheInspector, Consumer<byte[]> callback) {
+    void object(
+            List<String> keys,
+            CacheInspector cacheInspector,
+            Consumer<Found> callback,
+            Runnable onMissing) {
         cluster.findCacheEntries(
                 keys(keys),
                 found -> {
@@ -194,43 +214,32 @@ final class CatalogApi {
                                         .toList();
                         CacheInspector.StoredObject here = cacheInspector.find(key);
                         if (here != null || !entries.isEmpty()) {
-                            callback.accept(render(key, entries, here));
+                            Record entry =
+                                    entries.isEmpty()
+                                            ? new Key(UrlText.of(key))
+                                            : entry(entries.getFirst());
+                            callback.accept(new Found(entry, here == null ? null : copy(here)));
                             return;
                         }
                     }
-                    callback.accept(new byte[0]);
+                    onMissing.run();
                 });
     }
 
-    private static byte[] render(
-            String key, List<CacheEntry> found, CacheInspector.@Nullable StoredObject here) {
-        JsonFields fields =
-                found.isEmpty()
-                        ? new JsonFields().text("key", UrlText.of(key))
-                        : entry(found.getFirst());
-        if (here == null) {
-            return fields.json("here", "null").bytes();
-        }
-        JsonFields copy =
-                new JsonFields()
-                        .truth("fresh", here.isFresh())
-                        .number("stored", here.storedAtMillis())
-                        .number("bytes", here.bytes());
-        return fields.object("here", copy).bytes();
+    private static Copy copy(CacheInspector.StoredObject stored) {
+        return new Copy(stored.isFresh(), stored.storedAtMillis(), stored.bytes());
     }
 
-    private static JsonFields entry(CacheEntry entry) {
+    private static Entry entry(CacheEntry entry) {
         ByteString key = entry.key();
         // The value comes from another member. This runs on Raft's event loop and must not fail.
         long expires = Math.min(entry.object().expires(), Long.MAX_VALUE / MILLIS_PER_SECOND);
-        return new JsonFields()
-                .text(
-                        "key",
-                        UrlText.of(new String(key.backing(), key.offset(), key.length(), UTF_8)))
-                .number("size", entry.object().size())
-                .number("requests", entry.accessCount())
-                .number("expires_ms", expires * MILLIS_PER_SECOND)
-                .text("sha256", HexFormat.of().formatHex(entry.object().hash().array()))
-                .numbers("edges", entry.edges());
+        return new Entry(
+                UrlText.of(new String(key.backing(), key.offset(), key.length(), UTF_8)),
+                entry.object().size(),
+                entry.accessCount(),
+                expires * MILLIS_PER_SECOND,
+                HexFormat.of().formatHex(entry.object().hash().array()),
+                Arrays.stream(entry.edges()).boxed().toList());
     }
 }

@@ -2,12 +2,14 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
-import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,13 +35,14 @@ final class ClusterOperation {
      * @throws IOException if the body is invalid; the message is meant for the client
      */
     static LongFunction<Request> read(byte[] body) throws IOException {
-        Map<String, Object> fields;
+        JsonNode fields;
         try {
-            fields = JsonReader.object(new String(body, UTF_8));
+            fields = AdminJson.read(new String(body, UTF_8), ObjectNode.class);
         } catch (IOException e) {
             throw new IOException("the body must be a single JSON object", e);
         }
-        for (String name : fields.keySet()) {
+        for (Map.Entry<String, JsonNode> field : fields.properties()) {
+            String name = field.getKey();
             if (!FIELDS.contains(name)) {
                 throw new IOException("unknown field \"" + name + "\"; accepted: op, id, keys");
             }
@@ -47,8 +50,8 @@ final class ClusterOperation {
         return request(fields);
     }
 
-    private static LongFunction<Request> request(Map<String, Object> fields) throws IOException {
-        return switch (JsonReader.text(fields, "op")) {
+    private static LongFunction<Request> request(JsonNode fields) throws IOException {
+        return switch (fields.path("op").asText()) {
             case "transfer-leader" -> {
                 int member = member(fields);
                 yield requestId -> new MemberRequest.TransferLeader(requestId, member);
@@ -73,16 +76,17 @@ final class ClusterOperation {
         };
     }
 
-    private static int member(Map<String, Object> fields) throws IOException {
-        long id = JsonReader.number(fields, "id", 0);
-        if (id < 1 || id > Integer.MAX_VALUE) {
+    private static int member(JsonNode fields) throws IOException {
+        JsonNode id = fields.path("id");
+        if (!id.isInt() || id.intValue() < 1) {
             throw new IOException("\"id\" must be the id of a member");
         }
-        return (int) id;
+        return id.intValue();
     }
 
-    private static List<ByteString> keys(Map<String, Object> fields) throws IOException {
-        if (!(fields.getOrDefault("keys", List.of()) instanceof List<?> values)) {
+    private static List<ByteString> keys(JsonNode fields) throws IOException {
+        JsonNode values = fields.path("keys");
+        if (fields.hasNonNull("keys") && !values.isArray()) {
             throw new IOException("\"keys\" must be an array of strings");
         }
         if (values.isEmpty()) {
@@ -92,9 +96,8 @@ final class ClusterOperation {
             throw new IOException("\"keys\" must not contain more than " + MAX_KEYS + " keys");
         }
         List<ByteString> keys = new ArrayList<>();
-        for (Object value : values) {
-            ByteString key =
-                    value instanceof String text ? ByteString.utf8(text) : ByteString.EMPTY;
+        for (JsonNode value : values) {
+            ByteString key = value.isTextual() ? ByteString.utf8(value.asText()) : ByteString.EMPTY;
             if (!Limits.isPurgeName(key)) {
                 throw new IOException("\"keys\" contains an invalid key");
             }

@@ -2,6 +2,8 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -9,7 +11,6 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.ConfigException;
-import io.neurocache.neurod.json.JsonFields;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -80,14 +81,13 @@ final class ConfigApi {
         start(
                 exchange,
                 () -> {
-                    List<JsonFields> versions = new ArrayList<>();
-                    for (Version each : config.history()) {
-                        versions.add(
-                                new JsonFields()
-                                        .number("version", each.number())
-                                        .text("applied", each.applied().toString()));
-                    }
-                    json(exchange, new JsonFields().objects("versions", versions));
+                    List<AdminReply.ConfigVersion> versions =
+                            config.history().stream()
+                                    .map(each ->
+                                            new AdminReply.ConfigVersion(
+                                                    each.number(), each.applied().toString()))
+                                    .toList();
+                    json(exchange, new AdminReply.ConfigHistory(versions));
                 });
     }
 
@@ -102,9 +102,7 @@ final class ConfigApi {
                 exchange,
                 ClusterConfig.MAX_BYTES,
                 file -> start(exchange, () -> apply(exchange, file, base, isDryRun)),
-                () ->
-                        responses.text(
-                                exchange, 413, "The file is larger than 512 KiB.", Fields.EMPTY));
+                () -> responses.text(exchange, 413, "The file is larger than 512 KiB."));
     }
 
     private void apply(Exchange exchange, byte[] file, long base, boolean isDryRun)
@@ -121,7 +119,7 @@ final class ConfigApi {
             return;
         }
         if (isDryRun) {
-            json(exchange, new JsonFields().number("version", base));
+            json(exchange, Map.of("version", base));
             return;
         }
         Optional<Version> applied = config.apply(text, base);
@@ -130,16 +128,15 @@ final class ConfigApi {
             return;
         }
         long number = applied.get().number();
-        List<JsonFields> nodes = new ArrayList<>();
+        List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
         Map<Integer, String> problems = config.awaitNodes(number, members.members(), NODES_TIMEOUT);
-        problems.forEach((node, problem) ->
-                nodes.add(new JsonFields().number("node", node).text("problem", problem)));
-        json(exchange, new JsonFields().number("version", number).objects("nodes", nodes));
+        problems.forEach((node, problem) -> nodes.add(new AdminReply.ConfigOutcome(node, problem)));
+        json(exchange, new AdminReply.ConfigApplied(number, nodes));
     }
 
     private void start(Exchange exchange, Handler handler) {
         if (!requests.tryAcquire()) {
-            responses.text(exchange, 503, "Too many requests at once.", Fields.EMPTY);
+            responses.text(exchange, 503, "Too many requests at once.");
             return;
         }
         Thread.ofVirtual()
@@ -157,8 +154,8 @@ final class ConfigApi {
                 });
     }
 
-    private void json(Exchange exchange, JsonFields fields) {
-        send(exchange, 200, Responses.JSON, fields.object() + "\n", Fields.EMPTY);
+    private void json(Exchange exchange, Object body) {
+        send(exchange, 200, Responses.JSON, AdminJson.write(body) + "\n", Fields.EMPTY);
     }
 
     private void text(Exchange exchange, int status, String message) {

@@ -64,15 +64,11 @@ final class Dashboard {
         if (FILE.matcher(name).matches() && isFile(name)) {
             send(exchange, 200, name);
         } else if (name.startsWith("assets/")) {
-            responses.text(exchange, 404, "File not found.", Fields.EMPTY);
+            responses.text(exchange, 404, "File not found.");
         } else if (file(PAGE).isPresent()) {
             send(exchange, 200, PAGE);
         } else {
-            responses.text(
-                    exchange,
-                    404,
-                    "This build does not include the dashboard (-DskipWeb).",
-                    Fields.EMPTY);
+            responses.text(exchange, 404, "This build does not include the dashboard (-DskipWeb).");
         }
     }
 

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.CyclicBufferAppender;
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.neurocache.neurod.json.JsonFields;
+import io.neurocache.cluster.admin.AdminReply;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -42,26 +42,28 @@ final class DiagnosticsApi {
     }
 
     /** Returns the limits of the host that a node depends on. Fields are absent if unknown. */
-    JsonFields host() {
-        JsonFields fields = new JsonFields().number("time_ms", System.currentTimeMillis());
+    AdminReply.Host host() {
+        Long openFiles = null;
+        Long maxFiles = null;
         if (ManagementFactory.getOperatingSystemMXBean()
                 instanceof UnixOperatingSystemMXBean system) {
-            fields.number("open_files", system.getOpenFileDescriptorCount())
-                    .number("max_files", system.getMaxFileDescriptorCount());
+            openFiles = system.getOpenFileDescriptorCount();
+            maxFiles = system.getMaxFileDescriptorCount();
         }
+        Long disk = null;
+        Long memory = null;
         try {
-            fields.number("disk_free_bytes", Files.getFileStore(data).getUsableSpace());
+            disk = Files.getFileStore(data).getUsableSpace();
             for (String line :
                     Files.exists(MEMORY) ? Files.readAllLines(MEMORY) : List.<String>of()) {
                 if (line.startsWith("MemAvailable:")) {
-                    long kibibytes = Long.parseLong(line.replaceAll("[^0-9]", ""));
-                    fields.number("memory_available_bytes", kibibytes << 10);
+                    memory = Long.parseLong(line.replaceAll("[^0-9]", "")) << 10; // from KiB
                 }
             }
         } catch (IOException _) {
             // What cannot be read is left out.
         }
-        return fields;
+        return new AdminReply.Host(System.currentTimeMillis(), openFiles, maxFiles, disk, memory);
     }
 
     /**
@@ -71,7 +73,7 @@ final class DiagnosticsApi {
      * @param after the number of the last line that the client knows; 0 for none
      * @param level the lowest level to include
      */
-    JsonFields logs(int node, long after, Level level) {
+    AdminReply.Logs logs(int node, long after, Level level) {
         List<ILoggingEvent> events = recent();
         long newest = events.isEmpty() ? 0 : events.getLast().getSequenceNumber();
         // The numbers begin again with each process.
@@ -82,7 +84,7 @@ final class DiagnosticsApi {
                         .filter(event -> event.getLevel().isGreaterOrEqual(level))
                         .map(event -> line(node, event))
                         .toList();
-        return new JsonFields().number("last", newest).texts("lines", lines);
+        return new AdminReply.Logs(newest, lines);
     }
 
     private static List<ILoggingEvent> recent() {

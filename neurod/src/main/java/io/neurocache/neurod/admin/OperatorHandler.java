@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
@@ -15,7 +16,6 @@ import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Problem;
-import io.neurocache.neurod.json.JsonFields;
 import io.neurocache.neurod.metrics.MetricsJson;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.training.TrainingScheduler;
@@ -24,8 +24,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the operator endpoints: {@code /health}, {@code /metrics}, {@code /wire}, {@code /ui/} and
@@ -33,16 +35,13 @@ import java.util.function.Supplier;
  * {@link #replaceOrigins} are safe from any thread.
  */
 public final class OperatorHandler implements ExchangeHandler {
-    private static final String HEALTHY =
-            "{\"status\":\"ok\",\"checks\":{\"edge\":\"ok\",\"raft\":\"ok\"}}\n";
-    private static final String DRAINED =
-            "{\"status\":\"draining\",\"reason\":\"drained by an operator\","
-                    + "\"checks\":{\"edge\":\"draining\",\"raft\":\"ok\"}}\n";
-
+    private static final Health HEALTHY = new Health("ok", null, new Checks("ok", "ok"), null);
+    private static final Health DRAINED =
+            new Health("draining", "drained by an operator", new Checks("draining", "ok"), null);
+    private static final Health DRAINING =
+            new Health("draining", null, new Checks("draining", null), null);
     private static final String STARTING = "waiting for the configuration of the cluster";
     private static final String DEGRADED = "degraded";
-    private static final String DRAINING =
-            "{\"status\":\"draining\",\"checks\":{\"edge\":\"draining\"}}\n";
 
     /** The media type of the Prometheus text format. */
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
@@ -58,6 +57,14 @@ public final class OperatorHandler implements ExchangeHandler {
     private final Dashboard dashboard;
     private volatile boolean isDraining;
     private volatile Supplier<String> obstacle = () -> STARTING;
+
+    /** The body of {@code /health}. Its problems are objects, or only their kinds. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Health(
+            String status, @Nullable String reason, Checks checks, @Nullable List<?> problems) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Checks(String edge, @Nullable String raft) {}
 
     /** Checks an origins.yaml as this node would when it loads it. */
     @FunctionalInterface
@@ -156,7 +163,7 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/" -> redirect(exchange, "/ui/");
             case "/ui" -> redirect(exchange, "/ui/");
             case "/health", "/health/ready" -> health(exchange);
-            case "/health/live" -> responses.json(exchange, 200, "{\"live\":true}\n");
+            case "/health/live" -> responses.json(exchange, 200, Map.of("live", true));
             case "/metrics.json" -> metricsJson(exchange);
             case "/metrics" -> metricsText(exchange);
             case "/metrics/history" -> {
@@ -178,7 +185,7 @@ public final class OperatorHandler implements ExchangeHandler {
                 if (path.startsWith(Dashboard.PATH)) {
                     ui(exchange, path);
                 } else {
-                    responses.text(exchange, 404, "Page not found.", Fields.EMPTY);
+                    responses.text(exchange, 404, "Page not found.");
                 }
             }
         }
@@ -250,7 +257,7 @@ public final class OperatorHandler implements ExchangeHandler {
     }
 
     /** Returns the body for a node that serves requests, whatever problems it has. */
-    private String serving(Exchange exchange) {
+    private Health serving(Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
         if (!hasLeader()) {
             return report(DEGRADED, "no leader is known", exchange);
@@ -268,23 +275,13 @@ public final class OperatorHandler implements ExchangeHandler {
     }
 
     /** Without permission to read, a client only gets the kinds of the problems. */
-    private String report(String status, String reason, Exchange exchange) {
+    private Health report(String status, String reason, Exchange exchange) {
         List<Problem> problems = metrics.health().problems();
-        JsonFields checks =
-                new JsonFields()
-                        .text("edge", status.equals(DEGRADED) ? "ok" : status)
-                        .text("raft", hasLeader() ? "ok" : "no leader");
-        JsonFields fields =
-                new JsonFields()
-                        .text("status", status)
-                        .text("reason", reason)
-                        .object("checks", checks);
-        if (isReader(exchange)) {
-            fields.objects("problems", problems.stream().map(Problem::fields).toList());
-        } else {
-            fields.texts("problems", problems.stream().map(Problem::kind).distinct().toList());
-        }
-        return fields.object() + "\n";
+        Checks checks =
+                new Checks(
+                        status.equals(DEGRADED) ? "ok" : status, hasLeader() ? "ok" : "no leader");
+        List<String> kinds = problems.stream().map(Problem::kind).distinct().toList();
+        return new Health(status, reason, checks, isReader(exchange) ? problems : kinds);
     }
 
     private boolean isReader(Exchange exchange) {

@@ -47,9 +47,9 @@ final class ProfileApi {
     /** Responds after this many seconds. */
     void profile(Exchange exchange, int seconds) {
         if (!FlightRecorder.isAvailable()) {
-            responses.text(exchange, 501, "This JVM has no flight recorder.", Fields.EMPTY);
+            responses.text(exchange, 501, "This JVM has no flight recorder.");
         } else if (isRecording.getAndSet(true)) {
-            responses.text(exchange, 503, "Another profile is being recorded.", Fields.EMPTY);
+            responses.text(exchange, 503, "Another profile is being recorded.");
         } else {
             Thread.ofVirtual().name("profile").start(() -> respond(exchange, seconds));
         }
@@ -62,8 +62,7 @@ final class ProfileApi {
                     .execute(() -> responses.send(exchange, 200, TYPE, file, Fields.EMPTY));
         } catch (IOException | RuntimeException e) {
             String message = "The flight recorder failed: " + e.getMessage();
-            exchange.eventLoop()
-                    .execute(() -> responses.text(exchange, 500, message, Fields.EMPTY));
+            exchange.eventLoop().execute(() -> responses.text(exchange, 500, message));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.http.Fields;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,7 +33,7 @@ public final class ReloadApi {
     synchronized void request(Exchange exchange) {
         if (isStopping || waiting.size() == MAX_REQUESTS) {
             String message = isStopping ? "The node is stopping." : "Too many requests at once.";
-            responses.text(exchange, 503, message, Fields.EMPTY);
+            responses.text(exchange, 503, message);
         } else {
             waiting.add(exchange);
             onRequest.run();
@@ -80,8 +79,7 @@ public final class ReloadApi {
 
     private synchronized void respond(int status, String message) {
         for (Exchange exchange : served) {
-            exchange.eventLoop()
-                    .execute(() -> responses.text(exchange, status, message, Fields.EMPTY));
+            exchange.eventLoop().execute(() -> responses.text(exchange, status, message));
         }
         served = List.of();
     }

@@ -3,6 +3,7 @@ package io.neurocache.neurod.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.exchange.Exchange;
@@ -10,6 +11,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
 import java.time.Clock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +26,22 @@ final class Responses {
         this.clock = clock;
     }
 
-    void json(Exchange exchange, int status, String body) {
-        send(exchange, status, JSON, body.getBytes(UTF_8), Fields.EMPTY);
+    /** Sends a record or a map as JSON. */
+    void json(Exchange exchange, int status, Object body) {
+        send(exchange, status, JSON, (AdminJson.write(body) + "\n").getBytes(UTF_8), Fields.EMPTY);
+    }
+
+    /** Returns a callback that sends a record as JSON, from any thread. */
+    <T> Consumer<T> jsonLater(Exchange exchange) {
+        return body -> exchange.eventLoop().execute(() -> json(exchange, 200, body));
     }
 
     /** Sends one sentence of plain text. */
+    void text(Exchange exchange, int status, String message) {
+        text(exchange, status, message, Fields.EMPTY);
+    }
+
+    /** Sends one sentence of plain text, with more header fields. */
     void text(Exchange exchange, int status, String message, Fields extraFields) {
         byte[] body = (message + "\n").getBytes(UTF_8);
         send(exchange, status, "text/plain; charset=utf-8", body, extraFields);

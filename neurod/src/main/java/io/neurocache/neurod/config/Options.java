@@ -44,12 +44,12 @@ import picocli.CommandLine.ParameterException;
             "Every option has an environment variable: --slab-size is NEURO_SLAB_SIZE. Options"
                     + " override",
             "variables, variables override files. Sizes look like 512MiB or 1g, durations like"
-                + " 30s.",
+                    + " 30s.",
         },
         footer = {
             "",
             "Signals: HUP reloads origins.yaml, the certificates and the secret. TERM and INT shut"
-                + " down gracefully, a second one exits immediately.",
+                    + " down gracefully, a second one exits immediately.",
             "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
         })
 public final class Options {
@@ -88,7 +88,7 @@ public final class Options {
                 paramLabel = "DIR",
                 description =
                         "Data directory. Default: ~/.local/state/neurocache/<id>, or under"
-                            + " $XDG_STATE_HOME.")
+                                + " $XDG_STATE_HOME.")
         Value dataDir = Value.NONE;
 
         @Option(
@@ -96,7 +96,7 @@ public final class Options {
                 paramLabel = "HOST:PORT",
                 description =
                         "Listen address for Raft. Requires a secret or TLS unless it is a loopback"
-                            + " address. Default: from --config, else 127.0.0.1:7000.")
+                                + " address. Default: from --config, else 127.0.0.1:7000.")
         Value raftListen = Value.NONE;
 
         @Option(
@@ -131,7 +131,7 @@ public final class Options {
                 paramLabel = "FILE",
                 description =
                         "origins.yaml: routes to the origin servers. Default: none, only uploaded"
-                            + " objects are served.")
+                                + " objects are served.")
         Value origins = Value.NONE;
 
         @Option(
@@ -174,7 +174,7 @@ public final class Options {
                 paramLabel = "HOST:PORT",
                 description =
                         "Listen address for HTTP, TCP and UDP. Default: from --config, else"
-                            + " 127.0.0.1:8080.")
+                                + " 127.0.0.1:8080.")
         Value edgeListen = Value.NONE;
 
         @Option(
@@ -182,7 +182,7 @@ public final class Options {
                 paramLabel = "FILE",
                 description =
                         "Certificate chain (PEM). Default: a development certificate in the data"
-                            + " directory.")
+                                + " directory.")
         Value tlsCert = Value.NONE;
 
         @Option(
@@ -199,7 +199,7 @@ public final class Options {
                 completionCandidates = LimitKeys.class,
                 description =
                         "Client limit, such as idle-timeout=30s; can be repeated. Keys:"
-                            + " ${COMPLETION-CANDIDATES}.")
+                                + " ${COMPLETION-CANDIDATES}.")
         List<Value> limits = List.of();
 
         @Option(
@@ -207,7 +207,7 @@ public final class Options {
                 paramLabel = "DURATION",
                 description =
                         "On shutdown, how long /health returns 503 before the node stops accepting"
-                            + " connections, 0s to 10m. Default: 0s on loopback, else 5s.")
+                                + " connections, 0s to 10m. Default: 0s on loopback, else 5s.")
         Value drainDelay = Value.NONE;
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.health;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.json.JsonFields;
 import java.util.Locale;
@@ -18,15 +19,17 @@ public record Problem(
         String id,
         Severity severity,
         String subject,
-        long sinceMillis,
+        @JsonProperty("since") long sinceMillis,
         long count,
         String message,
         String hint) {
     /** How urgent a problem is. */
     public enum Severity {
         /** Visitors notice it, or the cluster cannot do its work. */
+        @JsonProperty("error")
         ERROR,
         /** It becomes one, or something is lost that visitors do not notice. */
+        @JsonProperty("warning")
         WARNING
     }
 

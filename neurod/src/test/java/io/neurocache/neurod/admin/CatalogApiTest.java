@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.edge.insight.CacheInspector;
@@ -109,23 +111,27 @@ class CatalogApiTest {
     }
 
     private String top(int limit) {
-        List<byte[]> results = new ArrayList<>();
+        List<Object> results = new ArrayList<>();
         catalogApi.top(limit, results::add);
         assertEquals(1, results.size());
-        return new String(results.getFirst(), UTF_8);
+        return AdminJson.write(results.getFirst());
     }
 
     private String object(String name, CacheInspector.@Nullable StoredObject here) {
-        List<byte[]> results = new ArrayList<>();
-        catalogApi.object(List.of(name), new OneObject(name, here), results::add);
-        return new String(results.getFirst(), UTF_8);
+        List<Object> results = new ArrayList<>();
+        catalogApi.object(
+                List.of(name),
+                new OneObject(name, here),
+                results::add,
+                () -> results.add("missing"));
+        return AdminJson.write(results.getFirst());
     }
 
-    private String count(BiConsumer<CatalogApi, Consumer<byte[]>> query) {
-        List<byte[]> results = new ArrayList<>();
+    private String count(BiConsumer<CatalogApi, Consumer<AdminReply.PurgeCount>> query) {
+        List<Object> results = new ArrayList<>();
         query.accept(catalogApi, results::add);
         assertEquals(1, results.size());
-        return new String(results.getFirst(), UTF_8);
+        return AdminJson.write(results.getFirst());
     }
 
     private String countKey(String key) {
@@ -258,6 +264,6 @@ class CatalogApiTest {
         assertEquals(
                 "{\"key\":\"a\",\"here\":{\"fresh\":false,\"stored\":77,\"bytes\":3}}",
                 object("a", new CacheInspector.StoredObject(false, 77, 3)));
-        assertEquals("", object("a", null));
+        assertEquals("\"missing\"", object("a", null));
     }
 }

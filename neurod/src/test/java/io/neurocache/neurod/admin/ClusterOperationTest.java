@@ -62,8 +62,7 @@ class ClusterOperationTest {
                 "{\"op\":\"remove\",\"id\":\"2\"}|\"id\" must be the id of a member",
                 "{\"op\":\"remove\",\"id\":2.5}|\"id\" must be the id of a member",
                 "{\"op\":\"remove\",\"id\":2147483648}|\"id\" must be the id of a member",
-                "{\"op\":\"remove\",\"id\":99999999999999999999}|the body must be a single JSON"
-                        + " object",
+                "{\"op\":\"remove\",\"id\":99999999999999999999}|\"id\" must be the id of a member",
                 "{\"op\":\"prefetch\"}|\"keys\" is required for prefetch",
                 "{\"op\":\"prefetch\",\"keys\":[]}|\"keys\" is required for prefetch",
                 "{\"op\":\"prefetch\",\"keys\":\"a\"}|\"keys\" must be an array of strings",

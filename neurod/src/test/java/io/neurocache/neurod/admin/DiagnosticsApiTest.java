@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,11 +9,11 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.CyclicBufferAppender;
 import ch.qos.logback.core.spi.BasicSequenceNumberGenerator;
-import io.neurocache.neurod.json.JsonFields;
-import io.neurocache.neurod.json.JsonReader;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,8 +45,8 @@ class DiagnosticsApiTest {
         context.setSequenceNumberGenerator(null);
     }
 
-    private static String text(JsonFields fields) {
-        return new String(fields.bytes(), UTF_8);
+    private static String text(AdminReply reply) {
+        return AdminJson.write(reply);
     }
 
     @Test
@@ -60,7 +59,7 @@ class DiagnosticsApiTest {
         assertTrue(all.contains("second java.io.IOException: the cause"), all);
 
         assertFalse(text(api.logs(7, 0, Level.WARN)).contains("first"));
-        long last = JsonReader.number(JsonReader.object(all), "last", 0);
+        long last = AdminJson.read(all, JsonNode.class).get("last").asLong();
         assertFalse(text(api.logs(7, last, Level.INFO)).contains("second"));
         // A client that knows a later number has seen another process.
         assertTrue(text(api.logs(7, last + 1000, Level.INFO)).contains("second"));
@@ -68,10 +67,10 @@ class DiagnosticsApiTest {
 
     @Test
     void theHostIsDescribed() throws IOException {
-        Map<String, Object> host = JsonReader.object(text(new DiagnosticsApi(folder).host()));
+        JsonNode host = AdminJson.read(text(new DiagnosticsApi(folder).host()), JsonNode.class);
         for (String name : new String[] {"time_ms", "open_files", "max_files", "disk_free_bytes"}) {
-            assertTrue(JsonReader.number(host, name, 0) > 0, name);
+            assertTrue(host.path(name).asLong() > 0, name);
         }
-        assertEquals(0, JsonReader.number(host, "none", 0));
+        assertEquals("{\"time_ms\":1}", text(new AdminReply.Host(1, null, null, null, null)));
     }
 }

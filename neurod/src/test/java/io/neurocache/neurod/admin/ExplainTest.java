@@ -1,11 +1,11 @@
 package io.neurocache.neurod.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.OriginCost;
@@ -228,7 +228,7 @@ class ExplainTest {
                         Set.of(2),
                         rig.now().toEpochMilli());
         assertTrue(ExplainText.render(explanation).contains(explanation.diagnosis().title()));
-        return ExplainApi.render(explanation).object();
+        return AdminJson.write(ExplainJson.of(explanation));
     }
 
     private static String code(String json) {
@@ -434,9 +434,9 @@ class ExplainTest {
                                           line 6, **: origin http://localhost
                             """),
                     text);
-            String json = ExplainApi.render(explanation).object();
+            String json = AdminJson.write(ExplainJson.of(explanation));
             assertTrue(json.contains("\"keys\":{\"allow\":\"10.0.0.0/8\"}"), json);
-            String all = json + new String(OriginsJson.render(origins.routes()), UTF_8);
+            String all = json + AdminJson.write(OriginsJson.routes(origins.routes()));
             assertFalse(all.contains("SECRET"), all);
         }
     }

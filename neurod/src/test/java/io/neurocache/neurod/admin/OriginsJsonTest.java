@@ -1,9 +1,9 @@
 package io.neurocache.neurod.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
@@ -21,7 +21,7 @@ class OriginsJsonTest {
                         List.of(
                                 Rules.of(Glob.of("img/**"), List.of(one, two)),
                                 Rules.of(Glob.of("**"), List.of(two))));
-        String json = new String(OriginsJson.render(routes), UTF_8);
+        String json = AdminJson.write(OriginsJson.routes(routes));
         assertTrue(
                 json.startsWith(
                         """
@@ -31,6 +31,6 @@ class OriginsJsonTest {
                                 .formatted(one, two)),
                 json);
         assertTrue(json.contains("},{\"pattern\":\"**\","), json);
-        assertEquals("{\"routes\":[]}", new String(OriginsJson.render(Routes.NONE), UTF_8));
+        assertEquals("{\"routes\":[]}", AdminJson.write(OriginsJson.routes(Routes.NONE)));
     }
 }

@@ -208,7 +208,7 @@ class DashboardIT {
             assertEquals(200, object.statusCode());
             assertTrue(text(object).contains("\"size\":5000"), () -> text(object));
             assertTrue(text(object).contains("\"here\":{\"fresh\":true,"), () -> text(object));
-            assertTrue(text(object).endsWith(",\"bytes\":5000}}"), () -> text(object));
+            assertTrue(text(object).endsWith(",\"bytes\":5000}}\n"), () -> text(object));
             Matcher stored = STORED.matcher(text(object));
             assertTrue(stored.find(), () -> text(object));
             long at = Long.parseLong(stored.group(1));
@@ -217,10 +217,10 @@ class DashboardIT {
             assertEquals(400, send(request(node, "/admin/object")).statusCode());
             assertEquals(400, send(request(node, "/admin/top?limit=0")).statusCode());
             assertEquals(
-                    "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true}",
+                    "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true}\n",
                     text(send(request(node, "/admin/purge?prefix=a"))));
             assertEquals(
-                    "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true}",
+                    "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true}\n",
                     text(send(request(node, "/admin/purge?key=none"))));
             assertEquals(400, send(request(node, "/admin/purge?tag=t")).statusCode());
             assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());

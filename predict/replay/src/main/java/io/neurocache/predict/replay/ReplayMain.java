@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "  zstdcat logs/*.zst | neurod replay -",
             "",
             "Reads logs of nginx, Apache, Varnish, Caddy, CloudFront, IIS and neurod, also"
-                + " compressed and in",
+                    + " compressed and in",
             "any order, and CSV with the columns time,client,key,size.",
             "",
             "For research:",
@@ -67,7 +67,7 @@ public final class ReplayMain {
             paramLabel = "LIST",
             description =
                     "Cache sizes: 8GiB, or 10%% of all objects together. Default: up to eight that"
-                        + " fit the log.")
+                            + " fit the log.")
     String sizes = "";
 
     @Option(
@@ -76,7 +76,7 @@ public final class ReplayMain {
             completionCandidates = Policies.class,
             description =
                     "Policies to compare: all, or some of ${COMPLETION-CANDIDATES}. Default:"
-                        + " learned,lru.")
+                            + " learned,lru.")
     String policies = "learned,lru";
 
     @Option(
@@ -84,7 +84,7 @@ public final class ReplayMain {
             paramLabel = "GOAL",
             description =
                     "What to save: hits (requests), bytes (traffic), time (that visitors wait), or"
-                        + " money (that origins charge). Default: hits.")
+                            + " money (that origins charge). Default: hits.")
     Goal goal = Goal.HITS;
 
     @Option(
@@ -92,8 +92,8 @@ public final class ReplayMain {
             paramLabel = "LIST",
             description =
                     "Prices in any currency, of a GiB of cache for a month, a GB from origins and a"
-                        + " million requests to them. Default:"
-                        + " cache=3,gb=0.09,million-requests=0.40.")
+                            + " million requests to them. Default:"
+                            + " cache=3,gb=0.09,million-requests=0.40.")
     String prices = "";
 
     @Option(
@@ -101,7 +101,7 @@ public final class ReplayMain {
             paramLabel = "FORMAT",
             description =
                     "Format of the logs, as in log_format of nginx, LogFormat of Apache or"
-                        + " varnishncsa -F. Only needed for unusual ones.")
+                            + " varnishncsa -F. Only needed for unusual ones.")
     Optional<String> logFormat = Optional.empty();
 
     @Option(
@@ -127,7 +127,7 @@ public final class ReplayMain {
             paramLabel = "FILE",
             description =
                     "For the directory week/ of a node with --eviction ppo: what its agent, whose"
-                        + " choices are in the file schedule, saves when origins fail.")
+                            + " choices are in the file schedule, saves when origins fail.")
     @Nullable Path schedule;
 
     @Option(
@@ -140,7 +140,7 @@ public final class ReplayMain {
             paramLabel = "MODEL",
             description =
                     "With --predict: evaluate models of neurod train, each on the requests after"
-                        + " its training. Can be repeated.")
+                            + " its training. Can be repeated.")
     List<Path> models = List.of();
 
     @Option(

@@ -1,6 +1,7 @@
 package io.neurocache.cluster.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,20 +11,12 @@ public sealed interface AdminReply {
     /** {@code /admin/origins}: the active routes, in their order. */
     record Routes(List<Route> routes) implements AdminReply {}
 
-    /**
-     * A rule of origins.yaml, with the origins of its requests.
-     *
-     * @param keys the options that it sets, without secrets
-     * @param host the hosts that it applies to; empty for any
-     */
-    record Route(
-            String pattern,
-            String conditions,
-            int line,
-            String preset,
-            Map<String, String> keys,
-            String host,
-            List<String> origins) {}
+    /** A rule of origins.yaml, with the options that it sets, but no secrets. */
+    record Rule(
+            String pattern, String conditions, int line, String preset, Map<String, String> keys) {}
+
+    /** A rule with its origins, and the hosts that it applies to; none for any. */
+    record Route(@JsonUnwrapped Rule rule, String host, List<String> origins) {}
 
     /** {@code /admin/slab}: how the pages of the slab are divided among size classes. */
     record Slab(long pageBytes, long pages, List<SizeClass> classes) implements AdminReply {}
