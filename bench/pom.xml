@@ -39,7 +39,7 @@
 
   <build>
     <plugins>
-      <!-- What docs/internals/benchmarks/kv.sh runs: target/bench/lib, jars only. -->
+      <!-- What bench/kv.sh runs: target/bench/lib, jars only. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -4,7 +4,6 @@
 All values come from tables in the documentation. If a table is missing, the script stops and prints its heading.
 """
 
-import math
 import re
 from html import escape
 from pathlib import Path
@@ -91,7 +90,7 @@ class Plot:
 
 
 def cpu_of_a_hit():
-    rows = tables("internals/benchmarks/2026-11-26-hit-path.md", "CPU seconds of the server per 100,000 hits")[0]
+    rows = tables("benchmarks/README.md", "CPU time of a hit")[0]
     plot = Plot("cpu-of-a-hit.svg", 840, 330, "CPU time of a hit beside nginx and Varnish",
                 "Two rounds of four kinds of hits. neurod is far below Varnish everywhere, level with nginx on "
                 "small hits, below it on HTTP/1.1 with 64 KB and above it on h2c with 64 KB.")
@@ -115,71 +114,6 @@ def cpu_of_a_hit():
             for value in pair:
                 plot.dot(at(value), y + lift, css, 5, f"{kind}: {value:.1f} µs")
     plot.text(left, top + step * 3 + 72, "two rounds, one dot each; a shared machine, so compare within a row", "soft")
-    plot.save()
-
-
-def purges():
-    latency = tables("internals/benchmarks/2026-11-27-purges.md", "Latency, one purge after the other")[0]
-    cut = {row[0]: row[1] for row in tables("internals/benchmarks/2026-11-27-purges.md", "With the network cut")[0]}
-    plot = Plot("purges.svg", 840, 300, "How long a purge takes",
-                "On a logarithmic axis: 5 ms at the median and at most 17 ms at the 99th percentile if all edges are healthy, and "
-                "up to a second if one is stopped or partitioned.")
-    left, right, top, step = 232, 800, 78, 42
-
-    def at(millis):
-        return left + (right - left) * math.log10(millis / 2) / math.log10(4000 / 2)
-
-    rows = [(words, numbers(p50)[0], numbers(p99)[0]) for words, p50, p99, _ in latency]
-    during = numbers(cut["during a partition"])
-    p50, p99 = during[1], during[3]
-    rows.append(("busy cores, one partitioned", p50, p99))
-    plot.text(20, 30, "From POST /purge to its response", "name")
-    plot.key(420, 30, (("ours", "p50", 70), ("first", "p99", 0)))
-    bottom = top + step * (len(rows) - 1) + 24
-    for tick, words in ((2, "2 ms"), (5, "5"), (10, "10"), (20, "20"), (50, "50"), (100, "100"), (200, "200"),
-                        (500, "500"), (1000, "1 s"), (2000, "2"), (4000, "4")):
-        plot.line(at(tick), top - 24, at(tick), bottom)
-        plot.text(at(tick), bottom + 20, words, "soft", "middle")
-    plot.line(at(1050), top - 24, at(1050), bottom, "first", 1.5, "4 4")
-    plot.text(at(1050) + 6, top - 10, "lease + 50 ms", "soft")
-    for number, (words, low, high) in enumerate(rows):
-        y = top + number * step
-        plot.text(left - 20, y + 5, words, anchor="end")
-        plot.line(at(low), y, at(high), y, "second", 2.5)
-        plot.dot(at(low), y, "ours", 6, f"{low} ms")
-        plot.dot(at(high), y, "first", 6, f"{high} ms")
-    plot.text(left, bottom + 46, "logarithmic; three nodes and their clients on two cores", "soft")
-    plot.save()
-
-
-def planted_bugs():
-    raft = [(row[0], numbers(row[1])[0]) for row in tables("internals/raft-simulation.md", "Planted bugs")[0]]
-    edges = [(row[0], numbers(row[2])[0]) for row in tables("internals/edge-simulation.md", "Planted bugs")[0]]
-    plot = Plot("planted-bugs.svg", 840, 330, "How many simulated runs it took to find each planted bug",
-                f"{len(raft)} bugs planted in Raft and {len(edges)} in the edges, each a dot at the number of runs it took, on a "
-                "logarithmic axis. Most are found within ten runs, the rarest took 11,383.")
-    left, right = 120, 790
-
-    def at(life):
-        return left + (right - left) * math.log10(life) / math.log10(20_000)
-
-    plot.text(20, 30, "Runs until a planted bug was found", "name")
-    bottom = 256
-    for tick in (1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000):
-        plot.line(at(tick), 52, at(tick), bottom)
-        plot.text(at(tick), bottom + 20, f"{tick:,}", "soft", "middle")
-    for base, css, words, bugs in ((122, "first", "Raft", raft), (240, "ours", "edges", edges)):
-        plot.text(left - 22, base - 26, words, anchor="end")
-        plot.text(left - 22, base - 9, f"{len(bugs)} bugs", "soft", "end")
-        plot.line(left - 12, base + 8, right, base + 8)
-        placed = []
-        for bug, life in sorted(bugs, key=lambda bug: bug[1]):
-            x, y = at(life), base
-            while any(math.hypot(x - a, y - b) < 11 for a, b in placed):
-                y -= 1
-            placed.append((x, y))
-            plot.dot(x, y, css, 5, f"{bug}: {life:,.0f}")
-    plot.text(left, bottom + 46, "one dot per bug; logarithmic; rare bugs have special runs", "soft")
     plot.save()
 
 
@@ -220,6 +154,4 @@ def eviction():
 
 if __name__ == "__main__":
     cpu_of_a_hit()
-    purges()
-    planted_bugs()
     eviction()

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * What a hit of 1 KB allocates on the heap, by the JVM's own count for the event loops. One request
  * at a time and code that is hardly compiled: the just-in-time compiler leaves out some of these
- * objects later, so a warm server allocates less (docs/internals/benchmarks has those figures).
+ * objects later, so a warm server allocates less (docs/benchmarks has those numbers).
  *
  * <p>The ceilings stand a fifth above what was measured (2,331 and 8,310 bytes), and that of
  * HTTP/1.1 below the 3,537 bytes of the hit path before it was made smaller. HTTP/2 is over TLS.

@@ -2,12 +2,12 @@
 # shellcheck disable=SC2086 # optional arguments are unquoted, so that they vanish if empty
 # Size and CPU time of compressed responses: neurod compared with nginx and Caddy.
 #
-#   docs/internals/benchmarks/compression.sh FILE [OLDER_VERSION]
+#   bench/compression.sh FILE [OLDER_VERSION]
 #
 # Needs nginx with its Brotli module, caddy, wrk and curl. NGINX_MODULES is the directory of the module. All servers
 # have FILE cached or on disk. With an older version of the file, also measures the difference to it.
 set -euo pipefail
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/.."
 file=$(realpath "$1")
 older=${2:+$(realpath "$2")}
 modules=${NGINX_MODULES:-/usr/lib/nginx/modules}
@@ -87,4 +87,4 @@ done
 kill $neurod
 echo "neurod, once for each object:"
 "$(bin/find-jdk)/bin/java" --enable-native-access=ALL-UNNAMED -cp "$(bin/find-jars neurod)/*" \
-  docs/internals/benchmarks/Codings.java "$file" $older
+  bench/Codings.java "$file" $older

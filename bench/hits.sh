@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # CPU seconds of the server per 100,000 hits: neurod compared with nginx proxy_cache and Varnish.
 #
-#   docs/internals/benchmarks/hits.sh [ROUNDS]        (default 3; needs nginx, varnishd, wrk, h2load and curl)
+#   bench/hits.sh [ROUNDS]        (default 3; needs nginx, varnishd, wrk, h2load and curl)
 #
 # All servers have the same origin (a static nginx) and are warmed up first. Rounds alternate between
 # the servers, so that changes in the machine's speed affect all of them.
 set -euo pipefail
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/.."
 rounds=${1:-3}
 work=$(mktemp -d)
 chmod 755 "$work"

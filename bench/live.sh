@@ -3,7 +3,7 @@
 # Replays the clients of a recorded log on three nodes: with prefetching off, thrifty, normal, and thrifty while a
 # trainer runs, alternating.
 #
-#   docs/internals/benchmarks/live.sh TRACE.csv.gz [REQUESTS] [RATE] [ROUNDS]
+#   bench/live.sh TRACE.csv.gz [REQUESTS] [RATE] [ROUNDS]
 #
 # The default is 30000 requests at 300 per second, 2 rounds. Needs python3.
 #
@@ -14,7 +14,7 @@
 # Prints one line per run: what clients saw, what the origin sent, what all nodes prefetched, the private memory of the
 # largest node, and the peak memory of the trainer.
 set -euo pipefail
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/.."
 trace=$1 requests=${2:-30000} rate=${3:-300} rounds=${4:-2}
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait 2>/dev/null || true; rm -rf "$work"' EXIT
@@ -51,7 +51,7 @@ print(json.dumps({
 run() { # NAME PREFETCH yes|no (with a trainer)
   local pids=() node trainer_kb=0
   rm -rf "$work"/node-*
-  python3 docs/internals/benchmarks/live/origin.py "$trace" "$origin" "${ORIGIN_DELAY:-0.02}" 86400 &
+  python3 bench/live/origin.py "$trace" "$origin" "${ORIGIN_DELAY:-0.02}" 86400 &
   pids+=($!)
   for node in 1 2 3; do
     bin/neurod --id "$node" --config "$work/nodes.yaml" --origins "$work/origins.yaml" --data-dir "$work/node-$node" \
@@ -68,7 +68,7 @@ run() { # NAME PREFETCH yes|no (with a trainer)
     local trainer=$!
     sleep 10
   fi
-  python3 docs/internals/benchmarks/live/clients.py "$trace" "$(IFS=,; echo "${ports[*]}")" "$rate" "$requests" ${PAUSES:-} \
+  python3 bench/live/clients.py "$trace" "$(IFS=,; echo "${ports[*]}")" "$rate" "$requests" ${PAUSES:-} \
     >"$work/clients"
   if [ "$3" = yes ]; then
     trainer_kb=$(sed -n 's/^VmHWM:[[:space:]]*\([0-9]*\).*/\1/p' "/proc/$trainer/status")

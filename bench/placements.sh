@@ -2,7 +2,7 @@
 # Hits per second of one node in a cluster of three, with and without objects being reported to the
 # catalog, and the CPU time of each node. Prints a Markdown table.
 #
-#   docs/internals/benchmarks/placements.sh [ROUNDS]      (default 3; needs wrk and curl)
+#   bench/placements.sh [ROUNDS]      (default 3; needs wrk and curl)
 #
 # environment: RATE (10000 reports per second)  SECONDS_EACH (10)  WARMUP (20)
 #
@@ -10,7 +10,7 @@
 # (PlacementLoad, in neurod's tests). Rounds alternate, so that changes in the machine's speed affect
 # both.
 set -euo pipefail
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/.."
 rounds=${1:-3}
 rate=${RATE:-10000}
 seconds=${SECONDS_EACH:-10}

@@ -2,7 +2,7 @@
 # Puts and gets per second, latency and CPU time per operation: neurod compared with etcd
 # and redis-server, one after the other. Prints a Markdown table.
 #
-#   docs/internals/benchmarks/kv.sh [LOAD...]      (default: all below; needs etcd, redis-server, curl)
+#   bench/kv.sh [LOAD...]      (default: all below; needs etcd, redis-server, curl)
 #
 #   put1 put3   puts, 16 connections with 64 in flight each, 1 or 3 nodes
 #   open1       puts offered at a fixed RATE per second, 16 connections, 1 node. Latency counts
@@ -17,7 +17,7 @@
 # Each server is started, warmed up and stopped for each load. etcd and redis use Debian's defaults,
 # and sync every write (appendfsync always; etcd does by default). CPU time is the sum of all nodes.
 set -euo pipefail
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/.."
 loads=${*:-put1 open1 one1 get1 many1 put3 one3}
 rounds=${ROUNDS:-1}
 seconds=${SECONDS_EACH:-8}
