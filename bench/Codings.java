@@ -34,7 +34,8 @@ final class Codings {
                     DCB_HEADER_BYTES,
                     output -> {
                         BrotliOutputStream encoder = new BrotliOutputStream(output, quality);
-                        encoder.attachDictionary(Encoder.prepareDictionary(dictionary.duplicate(), 0));
+                        encoder.attachDictionary(
+                                Encoder.prepareDictionary(dictionary.duplicate(), 0));
                         return encoder;
                     });
         }
@@ -51,7 +52,10 @@ final class Codings {
             try (OutputStream encoder = coding.open(output)) {
                 encoder.write(body);
             }
-            best = Math.min(best, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start);
+            best =
+                    Math.min(
+                            best,
+                            ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start);
             size = output.size() + headerBytes;
         }
         System.out.printf(

@@ -142,7 +142,7 @@ def eviction():
         if number == 0 or rows[number - 1][0] != trace:
             plot.text(20, y + 5, trace)
         plot.text(left - 14, y + 5, size, "soft", "end")
-        best, learned, over_lru, belady = (numbers(row[i])[0] for i in (2, 3, 6, 7))
+        best, learned, over_lru, belady = (numbers(row[i])[0] for i in (2, 3, 4, 5))
         lru = learned - over_lru
         plot.line(at(lru), y, at(belady), y, "second", 1.5)
         for css, value, words in (("hollow", belady, "Belady"), ("second", lru, "LRU"), ("best", best, "best policy"),

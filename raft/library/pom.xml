@@ -76,7 +76,7 @@
   </build>
 
   <profiles>
-    <!-- The core alone, by its own tests and a short simulation: the report in docs/internals/mutation.md. -->
+    <!-- The core alone, by its own tests and a short simulation: see docs/internals/raft-simulation.md. -->
     <profile>
       <id>mutate-core</id>
       <build>

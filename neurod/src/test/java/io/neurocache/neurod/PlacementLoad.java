@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Load generator for bench/placements.sh: a member of a cluster without an edge
- * that reports cached objects in batches of 1,000. Started by hand, not a test.
+ * Load generator for bench/placements.sh: a member of a cluster without an edge that reports cached
+ * objects in batches of 1,000. Started by hand, not a test.
  *
  * <p>Arguments: its id, its data directory, and the Raft addresses of all members in the order of
  * their ids. Each line on stdin sets the number of objects to report per second. After each line
