@@ -45,7 +45,7 @@ print(json.dumps({
     "prefetches": prefetches, "used": used, "late": late, "unused": unused,
     "precision": round((used + late) / max(1, used + late + unused), 3),
     "dropped_events": total("events_dropped"),
-    "node_private_mb": max(node["process"]["rss_anon_bytes"] for node in nodes) >> 20}))'
+    "node_private_mb": max(node["process"]["memory_anonymous_bytes"] for node in nodes) >> 20}))'
 }
 
 run() { # NAME PREFETCH yes|no (with a trainer)

@@ -11,6 +11,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.neurocache</groupId>
+      <artifactId>base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
     </dependency>

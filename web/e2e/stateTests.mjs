@@ -61,7 +61,7 @@ test("state: an origin that fails is named, with what visitors get", {
     fixture: "outage",
 }, async ({ page, server }) => {
     await open(page, server);
-    await page.waitForSelector("h1 >> text=/Origin app:9001 failing since .*, \\d+ errors/");
+    await page.waitForSelector("h1 >> text=/Origin app:9001 failing since .*, \\d+ failed fetch/");
     await page.waitForSelector(".problem >> text=app:9001 does not respond: connection refused");
     await page.waitForSelector(".hot li >> text=errors");
     await inBothThemes(page, "an outage");

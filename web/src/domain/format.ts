@@ -36,6 +36,11 @@ export function count(value: number | null): string {
     return value === null ? NO_DATA : trimmed(Math.round(value), 0);
 }
 
+/** Formats a number with its noun, such as "1 error" or "2 errors". */
+export function counted(value: number, one: string, many = `${one}s`): string {
+    return `${count(value)} ${value === 1 ? one : many}`;
+}
+
 /** Formats a number with more decimal places the smaller it is. */
 export function rate(value: number | null): string {
     if (value === null) return NO_DATA;

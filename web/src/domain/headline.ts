@@ -1,4 +1,4 @@
-import { count, NO_DATA, percent, perSecond, timeOfDay } from "./format";
+import { counted, NO_DATA, percent, perSecond, timeOfDay } from "./format";
 import { kindOf, type Problem } from "./problems";
 import { shortOrigin } from "./routes";
 import { cachedShare, type Outcomes } from "./traffic";
@@ -60,7 +60,7 @@ export function wholePercent(by: Outcomes): string {
 }
 
 function sentence(problem: Problem): string {
-    const { subject, since, count: errors, message } = problem;
+    const { subject, since, count: failed, message } = problem;
     if (kindOf(problem) !== "origin-failing") return message;
-    return `Origin ${shortOrigin(subject)} failing since ${timeOfDay(since)}, ${count(errors)} errors.`;
+    return `Origin ${shortOrigin(subject)} failing since ${timeOfDay(since)}, ${counted(failed, "failed fetch", "failed fetches")}.`;
 }

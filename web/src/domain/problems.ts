@@ -1,6 +1,6 @@
 import { isObject, type WireEvent } from "../api/wire";
 import type { Metrics } from "../api/wire.gen";
-import { count } from "./format";
+import { counted } from "./format";
 import { metric } from "./metrics";
 import { samplesIn } from "./samples";
 import type { ClusterState } from "./state";
@@ -71,7 +71,7 @@ export function effectOf(
     const served = servedSince(events, end, problem.since);
     const errors = served[OUTCOMES.indexOf("error")] ?? 0;
     const stale = served[OUTCOMES.indexOf("stale")] ?? 0;
-    return `Visitors got ${count(errors)} errors and ${count(stale)} stale pages.`;
+    return `Visitors got ${counted(errors, "error")} and ${counted(stale, "stale page")}.`;
 }
 
 /** Returns the number of requests since a time, in the order of OUTCOMES. */

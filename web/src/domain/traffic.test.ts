@@ -36,7 +36,7 @@ describe("the headline", () => {
 
     test("names the origin that fails, since when, and what visitors get", () => {
         expect(headlineOf("outage")).toMatch(
-            /^3\d\d req\/s, \d\d % from cache\. Origin app:9001 failing since \d\d:\d\d, \d+ errors\.$/,
+            /^3\d\d req\/s, \d\d % from cache\. Origin app:9001 failing since \d\d:\d\d, \d+ failed fetches\.$/,
         );
     });
 

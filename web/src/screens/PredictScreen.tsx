@@ -67,7 +67,7 @@ function explained(summary: PrefetchSummary, range: string): string {
     const { used, unused, savedMs, wastedBytes, originBytes } = summary;
     if (summary.isOff) return "Prefetching is off. Turn it on with --prefetch thrifty.";
     if (summary.isPaused) {
-        return `${count(used)} of ${count(used + unused)} prefetched objects were used, so prefetching is paused.`;
+        return `${count(used)} of ${count(used + unused)} prefetched objects were used. At least one node has paused prefetching, because too few of its own were.`;
     }
     if (used + unused === 0) return `Nothing was prefetched in the last ${range}.`;
     const sooner = savedMs === null ? "" : `, and got it ${millis(Math.round(savedMs))} sooner`;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 module io.neurocache.cluster {
     requires transitive com.fasterxml.jackson.annotation;
     requires com.fasterxml.jackson.databind;
-    requires io.neurocache.base;
+    requires transitive io.neurocache.base;
     requires transitive io.neurocache.raft;
     requires org.slf4j;
     requires static transitive org.jspecify;

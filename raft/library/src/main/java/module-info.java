@@ -18,7 +18,7 @@ module io.neurocache.raft {
     requires transitive io.netty.handler;
     requires transitive io.netty.transport;
     requires transitive io.netty.transport.classes.epoll;
-    requires io.neurocache.base;
+    requires transitive io.neurocache.base;
     requires org.slf4j;
     requires static transitive org.jspecify;
 

@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Assertions, budgets, hashing, files and certificates, for all modules. Uses only the JDK. */
+/** Assertions, budgets, counters, hashing, files and certificates. Uses only the JDK. */
 @NullMarked
 module io.neurocache.base {
     requires static transitive org.jspecify;

@@ -13,6 +13,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.neurocache.base.Histogram;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -36,10 +37,9 @@ public final class LoadGenerator {
     private static final long TICK_MICROS = 200;
     private static final int MAX_WARMUP_SECONDS = 60;
     private static final long GRACE_SECONDS = 20;
-    private static final double NANOS_PER_MILLI = 1e6;
-    private static final int P50 = 500_000;
-    private static final int P99 = 990_000;
-    private static final int P999 = 999_000;
+
+    /** Quantiles are accurate to 1 %. */
+    private static final int STEP_BITS = 7;
 
     private final Plan plan;
     private final byte[] value;
@@ -50,7 +50,7 @@ public final class LoadGenerator {
     private final EventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final EventLoop loop = group.next();
-    private Histogram times = new Histogram();
+    private Histogram times = new Histogram(STEP_BITS);
     private final AtomicLong completed = new AtomicLong();
     private long errors;
     private volatile boolean isFinished;
@@ -184,14 +184,14 @@ public final class LoadGenerator {
     }
 
     private void startCounting() {
-        times = new Histogram();
+        times = new Histogram(STEP_BITS);
         errors = 0;
     }
 
     private Histogram stopCounting() {
         isFinished = true;
         Histogram measured = times;
-        times = new Histogram();
+        times = new Histogram(STEP_BITS);
         return measured;
     }
 
@@ -202,10 +202,10 @@ public final class LoadGenerator {
                 "ops_s=%.0f p50_ms=%.3f p99_ms=%.3f p999_ms=%.3f max_ms=%.1f errors=%d cpu_us=%.2f"
                         + " own_us=%.2f",
                 measured.count() / seconds,
-                measured.quantileNanos(P50) / NANOS_PER_MILLI,
-                measured.quantileNanos(P99) / NANOS_PER_MILLI,
-                measured.quantileNanos(P999) / NANOS_PER_MILLI,
-                measured.maxNanos() / NANOS_PER_MILLI,
+                measured.quantileMillis(.5),
+                measured.quantileMillis(.99),
+                measured.quantileMillis(.999),
+                measured.quantileMillis(1),
                 errors,
                 (double) cpuMicros / count,
                 (double) ownMicros / count);
@@ -235,7 +235,7 @@ public final class LoadGenerator {
 
     void completed(long nanos, boolean isOk) {
         if (isOk) {
-            times.add(nanos);
+            times.record(nanos);
             // Only the event loop writes it.
             completed.lazySet(completed.getPlain() + 1);
         } else {

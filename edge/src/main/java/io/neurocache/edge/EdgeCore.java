@@ -124,7 +124,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         EdgeContext context =
                 new EdgeContext(
                         environment, limits, cluster, objectCatalog, counters, observers.cache());
-        traffic = new TrafficRecorder(observers.responses());
+
         accessControl = AccessControl.of(config.token(), config.listen().isLoopback(), clock);
         store =
                 ResponseStore.open(
@@ -147,6 +147,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         compressor = new Compressor(objects, cluster, counters, environment);
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
         cache = new Cache(context, objects, resolver, compressor, upstreams, routes::get);
+        traffic =
+                new TrafficRecorder(
+                        observers.starts().andThen(cache.history()::add),
+                        observers.responses(),
+                        counters.bytesToPeers);
         explainer = new UrlExplainer(cache, this::names);
         inspector = new StoredObjectInspector(cache);
         prefetcher = new Prefetcher(cache, inspector, outside.loops());

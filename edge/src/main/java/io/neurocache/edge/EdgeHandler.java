@@ -12,7 +12,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.ExchangeHandler;
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -162,7 +162,7 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     private void operate(Exchange exchange) {
-        exchange.describe(ResponseOutcome.OPERATOR, null, "");
+        exchange.describe(Outcome.OPERATOR, "");
         operations.handle(exchange);
     }
 
@@ -227,6 +227,7 @@ final class EdgeHandler implements ExchangeHandler {
             case "GET", "HEAD" -> {
                 CacheRequest cacheRequest =
                         CacheRequest.ofKey(routes.get(), request, key, cache.lastFill());
+                exchange.routed(cacheRequest.route(), cacheRequest.key());
                 gate.enter(exchange, cacheRequest, () -> cache.serve(exchange, cacheRequest));
             }
             case "PUT" -> {
@@ -288,7 +289,7 @@ final class EdgeHandler implements ExchangeHandler {
         String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
                 CacheRequest.ofPage(active, request, scheme, path, cache.lastFill(), peer);
-        exchange.describe(ResponseOutcome.LOCAL, cacheRequest.route(), "");
+        exchange.routed(cacheRequest.route(), cacheRequest.key());
         if (cache.upstreams().requests().hasLooped(request)) {
             responses.text(exchange, 508, "Loop detected: the origin of this path is this edge.");
             return;

@@ -1,19 +1,26 @@
 package io.neurocache.edge;
 
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
+import java.util.function.Consumer;
 
 /**
  * What an edge notifies. Immutable.
  *
- * @param cache of responses to clients and of stored objects
+ * @param cache of stored objects and prefetches
  * @param evictions of evicted objects
- * @param responses of the end of each response, for access logs and metrics
+ * @param starts of the start of each response, as {@link ResponseListener#responseStarted}
+ * @param responses of the end of each response
  */
 public record EdgeObservers(
-        CacheObserver cache, EvictionListener evictions, ResponseListener responses) {
+        CacheObserver cache,
+        EvictionListener evictions,
+        Consumer<RequestRecord> starts,
+        ResponseListener responses) {
     /** Ignores everything. */
     public static final EdgeObservers NONE =
-            new EdgeObservers(CacheObserver.NONE, EvictionListener.NONE, ResponseListener.NONE);
+            new EdgeObservers(
+                    CacheObserver.NONE, EvictionListener.NONE, _ -> {}, ResponseListener.NONE);
 }

@@ -47,20 +47,20 @@ class ArchitectureTest {
                     tls: http config
                     access: environment http config
                     exchange: http config insight
-                    traffic: http config insight exchange
-                    explain: http rules coherence config traffic
+                    traffic: config insight exchange
+                    explain: http rules coherence config exchange
                     catalog: http coherence
                     context: environment coherence config insight catalog
-                    client: http config insight tls
+                    client: http config tls
                     client.message: http config client
                     client.transport: config tls
-                    client.pool: http config insight tls client client.message client.transport
+                    client.pool: http config tls client client.message client.transport
                     store: environment http rules coherence config insight eviction catalog
                     upstream: environment http rules coherence config insight exchange tls catalog client
                     compression: environment http rules coherence insight store
                     fill: environment http rules coherence config insight exchange explain client store \
                           upstream compression context
-                    cache: environment http rules coherence config insight exchange traffic explain catalog client \
+                    cache: environment http rules coherence config insight exchange explain catalog client \
                            store upstream compression fill context
                     write: environment http rules coherence config insight exchange catalog store upstream \
                            client cache context

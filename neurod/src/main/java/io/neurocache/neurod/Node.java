@@ -161,15 +161,16 @@ final class Node implements AutoCloseable {
 
             metrics =
                     new NodeMetrics(
-                            edge,
-                            raft,
-                            cluster,
-                            prediction,
-                            training,
-                            eviction,
-                            certificateManager,
-                            events,
-                            accessLog,
+                            new NodeMetrics.Parts(
+                                    edge,
+                                    raft,
+                                    cluster,
+                                    prediction,
+                                    training,
+                                    eviction,
+                                    certificateManager,
+                                    events,
+                                    accessLog),
                             RaftSettings.expectsPeers(settings),
                             data.path(),
                             data.history());
@@ -348,6 +349,7 @@ final class Node implements AutoCloseable {
         return new EdgeObservers(
                 new CompositeObserver(requests, events.observer()),
                 events.evictionListener(),
+                requests::responseStarted,
                 accessLog.<ResponseListener>map(log -> log).orElse(ResponseListener.NONE));
     }
 

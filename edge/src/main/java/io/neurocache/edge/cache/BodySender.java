@@ -10,7 +10,6 @@ import io.neurocache.edge.store.Pins;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ final class BodySender implements Exchange.Listener {
     private final BodyReader source;
     private final List<BodyPart> parts;
     private final String after;
-    private final LongAdder sentBytes;
+
     private final Supplier<Fields> trailers;
 
     private int part;
@@ -60,7 +59,6 @@ final class BodySender implements Exchange.Listener {
      *
      * @param source released when the exchange is closed
      * @param after sent after the last part, in ISO-8859-1
-     * @param sentBytes counts the bytes of the body
      * @param trailers called after the last byte
      */
     BodySender(
@@ -68,13 +66,12 @@ final class BodySender implements Exchange.Listener {
             BodyReader source,
             List<BodyPart> parts,
             String after,
-            LongAdder sentBytes,
             Supplier<Fields> trailers) {
         this.exchange = exchange;
         this.source = source;
         this.parts = parts;
         this.after = after;
-        this.sentBytes = sentBytes;
+
         this.trailers = trailers;
     }
 
@@ -119,7 +116,7 @@ final class BodySender implements Exchange.Listener {
                 return abort();
             }
             sentOfPart += bytes.readableBytes();
-            sentBytes.add(bytes.readableBytes());
+
             boolean isSmall =
                     state == BodyReader.State.COMPLETE
                             && source.available() <= Math.min(MAX_UNCOPIED_BYTES, current.length());

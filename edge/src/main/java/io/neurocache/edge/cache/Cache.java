@@ -125,7 +125,7 @@ public final class Cache {
     final Invalidator invalidator;
     final Responder responder;
     final SyntheticResponses responses;
-    final ObserverNotifier notifier;
+    final OriginRecorder recorder;
 
     /**
      * Creates a cache. The caller closes the parts that it passes.
@@ -154,16 +154,16 @@ public final class Cache {
         this.upstreams = upstreams;
         this.fills = new ActiveFills(context, objects, upstreams, history, compressor);
         this.invalidator = new Invalidator(variants, cluster, catalog, routes, clock);
-        this.responder = new Responder(clock, counters, upstreams::self);
+        this.responder = new Responder(clock, upstreams::self);
         this.responses = new SyntheticResponses(clock);
-        this.notifier = new ObserverNotifier(observer, history, clock);
+        this.recorder = new OriginRecorder(history, clock);
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */
     public void serve(Exchange exchange, CacheRequest request) {
         PeerRequestInfo peer = request.peer();
         if (peer == null) {
-            counters.requests.increment();
+
             new Lookup(this, exchange, request, 0).start();
         } else {
             counters.peerRequests.increment();
@@ -202,12 +202,7 @@ public final class Cache {
             return;
         }
         SelectedResponse response = SelectedResponse.published(store, handle, head, Fields.EMPTY);
-        responder.send(
-                exchange,
-                request.peer(),
-                response,
-                new CacheStatus.Hit(0, ""),
-                counters.bytesToPeers);
+        responder.send(exchange, request.peer(), response, new CacheStatus.Hit(0, ""));
     }
 
     /**
@@ -252,6 +247,10 @@ public final class Cache {
 
     public UpstreamSelector upstreams() {
         return upstreams;
+    }
+
+    public RequestHistory history() {
+        return history;
     }
 
     public SyntheticResponses responses() {

@@ -12,6 +12,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.fill.StaleResponse;
@@ -19,8 +20,6 @@ import io.neurocache.edge.fill.StaleResponse.Fallback;
 import io.neurocache.edge.fill.WaitingRequest;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.insight.CacheObserver.ResponseKind;
-import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.MissReason;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
@@ -38,7 +37,6 @@ import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,7 +222,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     }
 
     private void hit(HitDecision decision, long handle, StoredHead head, String detail) {
-        EdgeCounters counters = cache.counters;
+
         ResponseStore store = cache.store;
         if (decision == HitDecision.SERVE_AND_REVALIDATE) {
             cache.fills.refresh(
@@ -235,15 +233,11 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         }
         long ttl = head.freshness().ttlSeconds(cache.clock.millis());
         if (decision != HitDecision.SERVE) {
-            counters.servedStale.increment();
             // A soft purge is not in the stored head before the next sweep.
             ttl = Math.min(ttl, -1);
         }
-        if (attempts == 0 && request.peer() == null) {
-            counters.hits.increment();
-            if (!detail.isEmpty()) {
-                counters.servedUnleased.increment();
-            }
+        if (attempts == 0 && request.peer() == null && !detail.isEmpty()) {
+            cache.counters.servedUnleased.increment();
         }
         store.served(handle);
         cache.scrubber.served(handle);
@@ -251,12 +245,19 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         long length = head.bodyLength(store.slab().bodyLength(handle));
         SelectedResponse response =
                 SelectedResponse.published(store, handle, head, head().fields());
-        cache.notifier.hit(exchange, request, head, length, ttl, attempts);
-        respond(response, new CacheStatus.Hit(ttl, detail), counters.bytesFromCache);
+        // After a fill, the response is in the cache only because this request has waited for it.
+        exchange.describe(attempts > 0 ? Outcome.MISS : ttl < 0 ? Outcome.STALE : Outcome.HIT, "");
+        exchange.selected(length, ttl);
+        cache.responder.send(exchange, request.peer(), response, new CacheStatus.Hit(ttl, detail));
     }
 
-    private void respond(SelectedResponse response, CacheStatus status, LongAdder bytes) {
-        cache.responder.send(exchange, request.peer(), response, status, bytes);
+    /** Sends a response for which the request has waited. */
+    private void respond(
+            SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
+        exchange.describe(source, upstream);
+        exchange.selected(
+                response.length(), response.head().freshness().ttlSeconds(cache.clock.millis()));
+        cache.responder.send(exchange, request.peer(), response, status);
     }
 
     /** Continues with a stored response that cannot be served as it is. */
@@ -284,10 +285,12 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
 
     // ---- No response is stored.
 
-    /** Counts a miss. Only a request's first lookup counts, not those after a fill. */
+    /**
+     * Records the reason for a miss. Only a request's first lookup counts, not those after a fill.
+     */
     private void countMiss(MissReason reason) {
         if (attempts == 0 && request.peer() == null) {
-            cache.counters.misses.increment();
+
             exchange.missed(reason);
         }
     }
@@ -539,15 +542,14 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
 
     @Override
     public void serve(FillResult result) {
-        LongAdder bytes =
-                result.kind() == ResponseKind.VALIDATED
-                        ? cache.counters.bytesFromCache
-                        : result.source().isPeer()
-                                ? cache.counters.bytesFromPeers
-                                : cache.counters.bytesFromOrigin;
+
         finish(() -> {
-            cache.notifier.fetched(exchange, request, result);
-            respond(result.response(), result.status(), bytes);
+            cache.recorder.fetched(request, result);
+            respond(
+                    result.response(),
+                    result.status(),
+                    result.outcome(),
+                    result.source().address());
         });
     }
 
@@ -563,7 +565,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             finish(() -> cache.responses.unavailable(exchange, "The origin has failed."));
             return;
         }
-        cache.counters.servedStale.increment();
+
         stale = null;
         SelectedResponse response =
                 SelectedResponse.published(
@@ -576,16 +578,20 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
                         CacheStatus.Storing.NOT_STORED,
                         CacheStatus.Collapsing.ALONE,
                         originStatus == CacheStatus.NO_STATUS ? "unreachable" : "stale-if-error");
-        onLoop(() -> {
-            cache.notifier.stale(exchange, request, response, waitingSinceNanos);
-            respond(response, status, cache.counters.bytesFromCache);
-        });
+        onLoop(() -> respond(response, status, Outcome.STALE, ""));
     }
 
     @Override
     public OriginListener pass(OriginCall call, Runnable unwanted, Storability.Reason reason) {
         exchange.missed(MissReason.UNCACHEABLE);
-        Relay relay = new Relay(cache, exchange, request, CacheStatus.Reason.URI_MISS, reason);
+        Relay relay =
+                new Relay(
+                        cache,
+                        exchange,
+                        request,
+                        CacheStatus.Reason.URI_MISS,
+                        reason,
+                        waitingSinceNanos);
         finish(() -> relay.startBodyless(call, unwanted));
         return relay;
     }
@@ -614,7 +620,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             finish(this::retryUpload);
             return;
         }
-        cache.notifier.originFailed(request, failure);
+        cache.recorder.originFailed(request, failure);
         switch (decide(failure.kind(), isPurged)) {
             case StaleIfError.ServeStale() -> serveStale(CacheStatus.NO_STATUS);
             case StaleIfError.ForwardError() -> error(failure, failure.kind().status());
@@ -627,7 +633,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         long waitedNanos = cache.clock.nanoTime() - waitingSinceNanos;
         int count = attempts + 1 + (int) (waitedNanos / MAX_PAUSE.toNanos());
         if (!pause(count, next(count)::start)) {
-            cache.notifier.failed(exchange, request, "");
+
             cache.responses.absent(exchange);
         }
     }
@@ -655,7 +661,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
 
     private void error(OriginFailure failure, int status) {
         finish(() -> {
-            cache.notifier.failed(exchange, request, failure.origin());
+            exchange.describe(Outcome.LOCAL, failure.origin());
             cache.responses.originFailed(exchange, failure, status);
         });
     }

@@ -13,6 +13,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
@@ -74,19 +75,21 @@ final class Relay implements OriginListener {
      *
      * @param reason why the request is forwarded, for {@code Cache-Status}
      * @param notStored why the response is not stored; null if the request bypasses the cache
+     * @param startNanos when the request started to wait for the origin
      */
     Relay(
             Cache cache,
             Exchange exchange,
             CacheRequest request,
             CacheStatus.Reason reason,
-            Storability.@Nullable Reason notStored) {
+            Storability.@Nullable Reason notStored,
+            long startNanos) {
         this.cache = cache;
         this.exchange = exchange;
         this.request = request;
         this.reason = reason;
         this.notStored = notStored;
-        this.startNanos = cache.clock.nanoTime();
+        this.startNanos = startNanos;
     }
 
     /** Forwards a request to the origin, with the reason for {@code Cache-Status}. */
@@ -102,7 +105,7 @@ final class Relay implements OriginListener {
                         ? plain.withFields(
                                 plain.fields().toBuilder().set("Upgrade", "websocket").build())
                         : plain;
-        Relay relay = new Relay(cache, exchange, request, reason, null);
+        Relay relay = new Relay(cache, exchange, request, reason, null, cache.clock.nanoTime());
         OriginClient origins = cache.upstreams.origins();
         OriginGroup group = request.group();
         long length = exchange.requestBodyLength();
@@ -203,7 +206,8 @@ final class Relay implements OriginListener {
     private ResponseHead toClient(ResponseHead fromOrigin) {
         String upstream = call == null ? "" : call.upstream();
         cache.invalidator.responded(exchange.eventLoop(), exchange.request(), fromOrigin);
-        cache.notifier.passed(exchange, request, fromOrigin, notStored, upstream, startNanos);
+        exchange.describe(Outcome.PASS, upstream);
+        cache.recorder.passed(exchange, request, fromOrigin, notStored, upstream, startNanos);
         return PeerRequestInfo.of(exchange.request().fields()) == null
                 ? forClient(fromOrigin)
                 : forPeer(fromOrigin);
@@ -269,8 +273,8 @@ final class Relay implements OriginListener {
             exchange.abort();
         } else {
             cache.counters.originFailures.increment();
-            cache.notifier.originFailed(request, failure);
-            cache.notifier.failed(exchange, request, failure.origin());
+            cache.recorder.originFailed(request, failure);
+            exchange.describe(Outcome.LOCAL, failure.origin());
             cache.responses.originFailed(exchange, failure, failure.kind().status());
         }
     }

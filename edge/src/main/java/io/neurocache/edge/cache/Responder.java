@@ -10,7 +10,6 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.ByteRanges;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +39,7 @@ public final class Responder {
     private static final int MAX_OWN_LINES = 4;
 
     private final EdgeClock clock;
-    private final EdgeCounters counters;
+
     private final IntSupplier self;
 
     /**
@@ -49,9 +47,9 @@ public final class Responder {
      *
      * @param self returns this edge's ID in its cluster
      */
-    public Responder(EdgeClock clock, EdgeCounters counters, IntSupplier self) {
+    public Responder(EdgeClock clock, IntSupplier self) {
         this.clock = clock;
-        this.counters = counters;
+
         this.self = self;
     }
 
@@ -60,14 +58,12 @@ public final class Responder {
      *
      * @param peer the peer that sent the request; null for clients
      * @param cacheStatus how the request was handled
-     * @param sentBytes counts the body bytes if the request is from a client
      */
     void send(
             Exchange exchange,
             @Nullable PeerRequestInfo peer,
             SelectedResponse selectedResponse,
-            CacheStatus cacheStatus,
-            LongAdder sentBytes) {
+            CacheStatus cacheStatus) {
         RequestHead request = exchange.request();
         long now = clock.millis();
         Fields.Builder fields = Fields.builder(MAX_OWN_LINES);
@@ -92,8 +88,8 @@ public final class Responder {
                                         peerResponse(selectedResponse, cacheStatus).fieldValue());
             }
         }
-        LongAdder counted = peer == null ? sentBytes : counters.bytesToPeers;
-        Response response = new Response(exchange, selectedResponse, fields, counted, trailers);
+
+        Response response = new Response(exchange, selectedResponse, fields, trailers);
         if (hasPrecondition(request.fields()) && respondToPrecondition(response, now)) {
             return;
         }
@@ -125,7 +121,6 @@ public final class Responder {
             Exchange exchange,
             SelectedResponse selected,
             Fields.Builder fields,
-            LongAdder sentBytes,
             Supplier<Fields> trailers) {}
 
     private static boolean hasPrecondition(Fields fields) {
@@ -197,7 +192,7 @@ public final class Responder {
         if (bytes == null) {
             return false;
         }
-        response.sentBytes().add(bytes.readableBytes());
+
         exchange.writeBody(bytes);
         exchange.finish(Fields.EMPTY);
         return true;
@@ -264,13 +259,8 @@ public final class Responder {
     private static void sendParts(Response response, List<BodyPart> parts, String after) {
         BodyReader body = response.selected().body();
         BodySender sender =
-                new BodySender(
-                        response.exchange(),
-                        body,
-                        parts,
-                        after,
-                        response.sentBytes(),
-                        response.trailers());
+                new BodySender(response.exchange(), body, parts, after, response.trailers());
+
         response.exchange().setListener(sender);
         body.follow(sender::progress);
     }

@@ -38,7 +38,10 @@ public final class StoredObjectInspector implements CacheInspector {
     @Override
     public boolean mayPrefetch(String name) {
         Route route = Prefetcher.route(name, cache.routes.get());
-        return !CacheKey.isConditional(name) && (route == null || route.mayPrefetch());
+        return !CacheKey.isConditional(name)
+                && (route == null
+                        || (route.mayPrefetch()
+                                && !cache.upstreams.origins().isFailing(route.originGroup())));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.neurocache.edge.client;
 
-import io.neurocache.edge.insight.Latencies;
+import io.neurocache.base.Histogram;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +16,7 @@ public final class OriginStats {
     /** Filled in the constructor and never changed, so reads need no lock. */
     private final Map<Result, LongAdder> results = new EnumMap<>(Result.class);
 
-    private final Latencies latencies = new Latencies();
+    private final Histogram latencies = new Histogram();
     private final AtomicReference<@Nullable Outage> ofCalls = new AtomicReference<>();
     private final AtomicReference<@Nullable Outage> ofProbes = new AtomicReference<>();
 
@@ -159,8 +159,8 @@ public final class OriginStats {
     }
 
     /** Returns the times from the start of a call to its response head. */
-    public Latencies.Snapshot latencies() {
-        return latencies.snapshot();
+    public Histogram latencies() {
+        return latencies.copy();
     }
 
     /** Returns the current outage, or null. */

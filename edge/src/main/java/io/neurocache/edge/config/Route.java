@@ -82,7 +82,9 @@ public final class Route {
         name =
                 Objects.requireNonNullElse(
                         find(RouteKey.NAME),
-                        host.isEmpty() ? pattern.toString() : host + "/" + pattern);
+                        host.isEmpty() || pattern.toString().startsWith("/")
+                                ? host + pattern
+                                : host + "/" + pattern);
         series = hasDestination() ? numbers.applyAsInt(name) : 0;
         originGroup =
                 origins.isEmpty()

@@ -134,20 +134,21 @@ public interface Exchange {
      */
     default void changeResponse(FieldChanges changes) {}
 
-    /**
-     * Describes how the request is served, for the {@link ResponseListener}. The last call before
-     * the end of the response counts; without one the outcome is {@link ResponseOutcome#LOCAL}.
-     * Does nothing by default.
-     *
-     * @param route the route of the request, or null
-     * @param upstream the address of the origin or peer that responded; empty for none
-     */
-    default void describe(ResponseOutcome outcome, @Nullable Route route, String upstream) {}
+    /** Sets the route, if any, and the cache key in the {@link RequestRecord}. */
+    default void routed(@Nullable Route route, String key) {}
 
     /**
-     * Sets why the cache cannot serve the request, for the {@link ResponseListener}. The last call
-     * counts. Does nothing by default.
+     * Sets the source of the response in the {@link RequestRecord}, before the response starts.
+     * Without a call it is {@link Outcome#LOCAL}; for a peer it stays {@link Outcome#TO_PEER}.
+     *
+     * @param upstream the address of the origin or peer that was tried last; empty for none
      */
+    default void describe(Outcome source, String upstream) {}
+
+    /** Sets the size and the remaining lifetime of the stored response in the record. */
+    default void selected(long objectBytes, long ttlSeconds) {}
+
+    /** Sets why the cache cannot serve the request in the record. The last call counts. */
     default void missed(MissReason reason) {}
 
     /**

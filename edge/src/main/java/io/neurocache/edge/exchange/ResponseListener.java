@@ -1,14 +1,17 @@
 package io.neurocache.edge.exchange;
 
 /**
- * Receives the end of each response, of all HTTP versions and whatever ended it. Called once per
- * response on its event loop; must return immediately and must not throw.
+ * Receives the record of each request, of all HTTP versions and whatever ended it. Called on the
+ * request's event loop; must return immediately, must not throw and must not keep the record.
  */
 @FunctionalInterface
 public interface ResponseListener {
     /** Ignores all responses. */
     ResponseListener NONE = _ -> {};
 
-    /** Called when a response has ended. The argument must not be kept. */
-    void responseEnded(FinishedResponse response);
+    /** Called before the head of a handler's response is sent. Bytes and duration are not known. */
+    default void responseStarted(RequestRecord response) {}
+
+    /** Called once for each request, when its response has ended. */
+    void responseEnded(RequestRecord response);
 }

@@ -1,6 +1,6 @@
 package io.neurocache.edge.explain;
 
-import io.neurocache.edge.traffic.Outcome;
+import io.neurocache.edge.exchange.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

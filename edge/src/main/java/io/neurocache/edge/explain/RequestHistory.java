@@ -1,9 +1,10 @@
 package io.neurocache.edge.explain;
 
 import io.neurocache.edge.coherence.NameHashes;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.traffic.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,21 @@ public final class RequestHistory {
         return buckets[(int) Long.remainderUnsigned(hash, buckets.length)];
     }
 
-    /** Adds a request that was not a hit. */
-    public void add(String key, Outcome outcome) {
+    /**
+     * Adds a visitor's request for content when its response starts, unless {@link #addHits} will.
+     */
+    public void add(RequestRecord request) {
+        Outcome outcome = request.outcome();
+        if (request.isObjectServed() && Outcome.HITS.contains(outcome)) {
+            if (outcome == Outcome.STALE) {
+                addStaleHit(request.key());
+            }
+        } else if (outcome.isOfVisitor() && outcome != Outcome.LOCAL && !request.key().isEmpty()) {
+            add(request.key(), outcome);
+        }
+    }
+
+    void add(String key, Outcome outcome) {
         if (CacheKey.isPage(key)) {
             lastPage = key;
         }
@@ -63,7 +77,7 @@ public final class RequestHistory {
     }
 
     /** Adds a request that found an expired response and got it at once. */
-    public void addStaleHit(String key) {
+    void addStaleHit(String key) {
         long hash = NameHashes.key(key);
         bucket(hash).addStaleHit(hash);
     }

@@ -2,7 +2,7 @@ package io.neurocache.edge.fill;
 
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.insight.CacheObserver.ResponseKind;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.store.PurgeGuard;
 import java.util.function.Consumer;
@@ -82,7 +82,7 @@ final class FillDelivery {
                 new FillResult(
                         response.open(receiver.eventLoop()),
                         status,
-                        ResponseKind.FETCHED,
+                        source.isPeerCache() ? Outcome.PEER : Outcome.MISS,
                         source,
                         startNanos));
     }

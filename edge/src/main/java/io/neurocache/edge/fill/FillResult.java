@@ -1,6 +1,6 @@
 package io.neurocache.edge.fill;
 
-import io.neurocache.edge.insight.CacheObserver.ResponseKind;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.store.SelectedResponse;
 
@@ -9,13 +9,13 @@ import io.neurocache.edge.store.SelectedResponse;
  *
  * @param response owned by the request, which must send or release it
  * @param status how the request was handled
- * @param kind {@link ResponseKind#FETCHED}, or {@link ResponseKind#VALIDATED} if it was stored
+ * @param outcome how the request counts
  * @param source where the upstream's response came from
  * @param startNanos when the fill started, by the monotonic clock
  */
 public record FillResult(
         SelectedResponse response,
         CacheStatus status,
-        ResponseKind kind,
+        Outcome outcome,
         ResponseSource source,
         long startNanos) {}

@@ -28,9 +28,4 @@ public record ResponseSource(String detail, int peer, String address) {
     public boolean isPeerCache() {
         return detail.startsWith(FROM_CACHE);
     }
-
-    /** Returns whether it comes from another edge. */
-    public boolean isPeer() {
-        return peer != CacheObserver.FillInfo.ORIGIN;
-    }
 }

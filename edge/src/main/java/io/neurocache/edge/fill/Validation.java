@@ -1,10 +1,10 @@
 package io.neurocache.edge.fill;
 
 import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.insight.CacheObserver.ResponseKind;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
@@ -226,7 +226,7 @@ final class Validation implements AutoCloseable {
                             CacheStatus.Storing.NOT_STORED,
                             CacheStatus.Collapsing.ALONE,
                             "");
-            return new FillResult(response, status, ResponseKind.VALIDATED, source, startNanos);
+            return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos);
         }
 
         @Override

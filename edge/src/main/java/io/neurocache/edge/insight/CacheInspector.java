@@ -14,7 +14,7 @@ public interface CacheInspector {
     /** Returns whether an object is stored and fresh. */
     boolean isFresh(String name);
 
-    /** Returns whether an object's route allows prefetching it. */
+    /** Returns whether an object's route allows prefetching it, and its origin is not failing. */
     boolean mayPrefetch(String name);
 
     /** Returns how an object is stored, fresh or not; null if it is not. */

@@ -8,11 +8,12 @@ import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.exchange.FinishedResponse;
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.MissReason;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>If a handler sends more or less than its Content-Length, or a body where none is allowed, the
  * response is aborted. Otherwise the client could take the next response for the rest of this one.
  */
-abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyReader.Source {
+abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReader.Source {
     private static final Logger LOG = LoggerFactory.getLogger(BaseExchange.class);
     private static final long UNKNOWN = -1;
 
@@ -75,19 +76,24 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
     private boolean complete;
     private final long startNanos = System.nanoTime();
     private long headNanos = startNanos;
-    private long endNanos;
+
     private int status;
     private long bodyBytes;
-    private ResponseOutcome outcome = ResponseOutcome.LOCAL;
+    private Outcome source;
     private @Nullable MissReason missReason;
     private @Nullable Route route;
     private @Nullable FieldChanges fieldChanges;
     private String upstream = "";
+    private String key = "";
+    private long objectBytes = -1;
+    private int ttlSeconds;
     private @Nullable Listener listener;
     private long heldBytes;
     private boolean isDisposed;
-    private long bytesSeen;
-    private long silentSinceNanos = startNanos;
+    private int bytesSeen;
+
+    /** When {@link #isSilent} last noticed progress, or when the response ended. */
+    private long activeNanos = startNanos;
 
     /**
      * Creates an exchange.
@@ -106,6 +112,10 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
         this.protocol = connected.version();
         this.request = serverContext.handler.received(request);
         this.visitor = serverContext.handler.identify(this.request, connected);
+        this.source =
+                this.request.fields().contains(PeerRequestInfo.NAME)
+                        ? Outcome.TO_PEER
+                        : Outcome.LOCAL;
         this.share = share;
         share.moveTo(Budget.clientOf(visitor.address()));
         this.requestBodyLength = bodyLength;
@@ -247,6 +257,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
         phase = Phase.STREAMING;
         headNanos = System.nanoTime();
         status = head.status();
+        serverContext.options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
         if (webSocket) {
             body = RequestBodyReader.ofWebSocket(this, serverContext.counters);
@@ -308,10 +319,21 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
     }
 
     @Override
-    public final void describe(ResponseOutcome how, @Nullable Route by, String from) {
-        outcome = how;
-        route = by;
+    public final void routed(@Nullable Route matched, String cacheKey) {
+        route = matched;
+        key = cacheKey;
+    }
+
+    @Override
+    public final void describe(Outcome how, String from) {
+        source = source == Outcome.TO_PEER ? source : how;
         upstream = from;
+    }
+
+    @Override
+    public final void selected(long bytes, long ttl) {
+        objectBytes = bytes;
+        ttlSeconds = Math.clamp(ttl, 0, Integer.MAX_VALUE);
     }
 
     @Override
@@ -364,12 +386,12 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
 
     /** Returns whether no byte has passed for too long. Must be called regularly. */
     final boolean isSilent(long nowNanos) {
-        long bytes = body.receivedBytes() + bodyBytes + status;
+        int bytes = Long.hashCode(body.receivedBytes() + bodyBytes + status);
         if (bytes != bytesSeen) {
             bytesSeen = bytes;
-            silentSinceNanos = nowNanos;
+            activeNanos = nowNanos;
         }
-        return nowNanos - silentSinceNanos > serverContext.timeouts.silence().toNanos();
+        return nowNanos - activeNanos > serverContext.timeouts.silence().toNanos();
     }
 
     // ---- For the response listener.
@@ -386,7 +408,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
 
     @Override
     public final long nanos() {
-        return endNanos - startNanos;
+        return activeNanos - startNanos;
     }
 
     @Override
@@ -400,8 +422,8 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
     }
 
     @Override
-    public final ResponseOutcome outcome() {
-        return outcome;
+    public final Outcome source() {
+        return source;
     }
 
     @Override
@@ -417,6 +439,21 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
     @Override
     public final String upstream() {
         return upstream;
+    }
+
+    @Override
+    public final String key() {
+        return key;
+    }
+
+    @Override
+    public final long objectBytes() {
+        return objectBytes;
+    }
+
+    @Override
+    public final int ttlSeconds() {
+        return ttlSeconds;
     }
 
     /** The channel became writable. */
@@ -493,7 +530,7 @@ abstract class BaseExchange implements Exchange, FinishedResponse, RequestBodyRe
 
     private void notifyEnd(boolean wasComplete) {
         complete = wasComplete;
-        endNanos = System.nanoTime();
+        activeNanos = System.nanoTime();
         serverContext.options.responses().responseEnded(this);
         body.drop();
         if (listener != null) {

@@ -1,8 +1,8 @@
 package io.neurocache.edge.server;
 
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.FinishedResponse;
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RejectedRequest(
         RequestHead request, HttpVersion protocol, Visitor visitor, int status, long nanos)
-        implements FinishedResponse {
+        implements RequestRecord {
     /** Stands for a request whose header section could not be read. */
     static final RequestHead UNKNOWN = new RequestHead("", "", "", "", Fields.EMPTY);
 
@@ -38,8 +38,8 @@ record RejectedRequest(
     }
 
     @Override
-    public ResponseOutcome outcome() {
-        return ResponseOutcome.LOCAL;
+    public Outcome source() {
+        return Outcome.LOCAL;
     }
 
     @Override

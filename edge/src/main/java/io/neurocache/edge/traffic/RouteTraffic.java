@@ -1,31 +1,43 @@
 package io.neurocache.edge.traffic;
 
-import io.neurocache.edge.insight.Latencies;
+import io.neurocache.base.Histogram;
+import io.neurocache.edge.exchange.Outcome;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * The numbers of one route: requests by outcome and status, body bytes by outcome, and a histogram
- * of the durations. Only one thread may count, without atomic operations; any thread may read.
+ * of the durations. Only one thread may count; any thread may read.
  */
 public final class RouteTraffic {
     /** Statuses by their first digit; 0 for requests whose client left before the response. */
     public static final int STATUS_CLASSES = 6;
 
-    private static final int OUTCOMES = Outcome.values().length;
-    private static final int BYTES = OUTCOMES * STATUS_CLASSES;
-    private static final int DURATIONS = BYTES + OUTCOMES;
-    private static final int NANOS = DURATIONS + Latencies.LIMITS + 1;
+    /** Each outcome has a row: its requests by status, then its bytes. */
+    private static final int ROW = STATUS_CLASSES + 1;
 
-    private final AtomicLongArray numbers = new AtomicLongArray(NANOS + 1);
+    private final AtomicLongArray numbers = new AtomicLongArray(Outcome.values().length * ROW);
+    private final Histogram durations = new Histogram(0);
 
     RouteTraffic() {}
 
+    /** Returns the numbers of several routes together. */
+    public static RouteTraffic sum(Collection<RouteTraffic> routes) {
+        RouteTraffic sum = new RouteTraffic();
+        routes.forEach(sum::add);
+        return sum;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The arrays are never stored.
+    static int index(Outcome outcome) {
+        return outcome.ordinal();
+    }
+
     void count(Outcome outcome, int status, long bytes, long nanos) {
-        int statusClass = status < 100 || status > 599 ? 0 : status / 100;
-        add(outcome.index() * STATUS_CLASSES + statusClass, 1);
-        add(BYTES + outcome.index(), bytes);
-        add(DURATIONS + Latencies.limitFor(nanos), 1);
-        add(NANOS, nanos);
+        add(index(outcome) * ROW + (status < 100 || status > 599 ? 0 : status / 100), 1);
+        add(index(outcome) * ROW + STATUS_CLASSES, bytes);
+        durations.record(nanos);
     }
 
     private void add(int index, long number) {
@@ -37,61 +49,36 @@ public final class RouteTraffic {
         for (int i = 0; i < numbers.length(); i++) {
             add(i, other.numbers.getOpaque(i));
         }
+        durations.add(other.durations);
     }
 
-    /** Returns the requests with an outcome and a status whose first digit is given. */
-    public long requests(Outcome outcome, int statusClass) {
-        return numbers.getOpaque(outcome.index() * STATUS_CLASSES + statusClass);
+    /** Returns the requests with these outcomes and a status whose first digit is given. */
+    public long requests(List<Outcome> outcomes, int statusClass) {
+        return cells(outcomes, statusClass, statusClass + 1);
     }
 
-    /** Returns the requests with an outcome. */
-    public long requests(Outcome outcome) {
+    /** Returns the requests with these outcomes. */
+    public long requests(List<Outcome> outcomes) {
+        return cells(outcomes, 0, STATUS_CLASSES);
+    }
+
+    /** Returns the body bytes sent with these outcomes. */
+    public long bytes(List<Outcome> outcomes) {
+        return cells(outcomes, STATUS_CLASSES, ROW);
+    }
+
+    private long cells(List<Outcome> outcomes, int fromColumn, int toColumn) {
         long sum = 0;
-        for (int statusClass = 0; statusClass < STATUS_CLASSES; statusClass++) {
-            sum += requests(outcome, statusClass);
+        for (Outcome outcome : outcomes) {
+            for (int column = fromColumn; column < toColumn; column++) {
+                sum += numbers.getOpaque(index(outcome) * ROW + column);
+            }
         }
         return sum;
     }
 
-    /** Returns the requests with a status whose first digit is given. */
-    public long statuses(int statusClass) {
-        long sum = 0;
-        for (Outcome outcome : Outcome.values()) {
-            sum += requests(outcome, statusClass);
-        }
-        return sum;
-    }
-
-    /** Returns all requests. */
-    public long requests() {
-        long sum = 0;
-        for (int statusClass = 0; statusClass < STATUS_CLASSES; statusClass++) {
-            sum += statuses(statusClass);
-        }
-        return sum;
-    }
-
-    /** Returns the body bytes sent with an outcome. */
-    public long bytes(Outcome outcome) {
-        return numbers.getOpaque(BYTES + outcome.index());
-    }
-
-    /**
-     * Returns how many requests took at most {@link Latencies#limitSeconds} of each index, from the
-     * head to the last byte. The last number is that of all requests.
-     */
-    public long[] durations() {
-        long[] cumulative = new long[Latencies.LIMITS + 1];
-        long sum = 0;
-        for (int i = 0; i <= Latencies.LIMITS; i++) {
-            sum += numbers.getOpaque(DURATIONS + i);
-            cumulative[i] = sum;
-        }
-        return cumulative;
-    }
-
-    /** Returns the sum of the durations in nanoseconds. */
-    public long totalNanos() {
-        return numbers.getOpaque(NANOS);
+    /** Returns the times from the head of a request to the last byte of its response. */
+    public Histogram durations() {
+        return durations.copy();
     }
 }

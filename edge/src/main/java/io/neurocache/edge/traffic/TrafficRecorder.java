@@ -1,28 +1,32 @@
 package io.neurocache.edge.traffic;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.base.Histogram;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.FinishedResponse;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
-import io.neurocache.edge.insight.Latencies;
 import io.neurocache.edge.insight.MissReason;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts how the requests of clients were served.
  *
- * <p>Each event loop has counters of its own, which it changes without atomic operations. A route
- * knows the number of its counters, so that a request needs no lookup. Reading is safe from any
- * thread; numbers of a response that ends at the same time may be incomplete.
+ * <p>Each event loop has counters of its own, so that loops do not contend. A route knows the
+ * number of its counters, so that a request needs no lookup. Reading is safe from any thread;
+ * numbers of a response that ends at the same time may be incomplete.
  */
 public final class TrafficRecorder implements ResponseListener {
     /** The maximum number of routes with their own numbers. The others share those of "other". */
@@ -31,7 +35,10 @@ public final class TrafficRecorder implements ResponseListener {
     /** The name of the numbers of all other routes, and of requests without a route. */
     public static final String OTHER = "other";
 
+    private final Consumer<RequestRecord> starts;
     private final ResponseListener next;
+    private final LongAdder bytesToPeers;
+    private final Map<MissReason, LongAdder> misses = new EnumMap<>(MissReason.class);
     private final List<LoopTraffic> loops = new CopyOnWriteArrayList<>();
 
     /** The names by number. Numbers are never reused, so counters never decrease. */
@@ -51,23 +58,12 @@ public final class TrafficRecorder implements ResponseListener {
     private static final class LoopTraffic {
         private final AtomicReferenceArray<@Nullable RouteTraffic> routes =
                 new AtomicReferenceArray<>(MAX_ROUTES + 1);
-        private final Map<MissReason, LongAdder> misses = new EnumMap<>(MissReason.class);
-        private final Latencies[] firstBytes = new Latencies[Outcome.values().length];
+        private final Histogram[] firstBytes =
+                Stream.generate(Histogram::new)
+                        .limit(Outcome.values().length)
+                        .toArray(Histogram[]::new);
 
-        LoopTraffic() {
-            for (int i = 0; i < firstBytes.length; i++) {
-                firstBytes[i] = new Latencies();
-            }
-            for (MissReason reason : MissReason.values()) {
-                misses.put(reason, new LongAdder());
-            }
-        }
-
-        LongAdder misses(MissReason reason) {
-            return Objects.requireNonNull(misses.get(reason));
-        }
-
-        void count(FinishedResponse response, Outcome outcome) {
+        void count(RequestRecord response, Outcome outcome) {
             Route route = response.route();
             int series = route == null ? 0 : route.series();
             RouteTraffic counted = routes.getPlain(series);
@@ -78,11 +74,7 @@ public final class TrafficRecorder implements ResponseListener {
             int status = response.status();
             counted.count(outcome, status, response.bodyBytes(), response.nanos());
             if (status != 0) {
-                firstBytes[outcome.index()].record(response.firstByteNanos());
-            }
-            MissReason reason = response.missReason();
-            if (reason != null && outcome == Outcome.ORIGIN) {
-                misses(reason).increment();
+                firstBytes[RouteTraffic.index(outcome)].record(response.firstByteNanos());
             }
         }
     }
@@ -90,17 +82,36 @@ public final class TrafficRecorder implements ResponseListener {
     /**
      * Creates a recorder without numbers.
      *
+     * @param starts gets all responses when they start
      * @param next gets all responses after they were counted
+     * @param bytesToPeers counts the bodies of responses to other edges
      */
-    public TrafficRecorder(ResponseListener next) {
+    public TrafficRecorder(
+            Consumer<RequestRecord> starts, ResponseListener next, LongAdder bytesToPeers) {
+        this.starts = starts;
         this.next = next;
+        this.bytesToPeers = bytesToPeers;
+        for (MissReason reason : MissReason.values()) {
+            misses.put(reason, new LongAdder());
+        }
     }
 
     @Override
-    public void responseEnded(FinishedResponse response) {
-        Outcome outcome = Outcome.of(response);
-        if (outcome != null) {
+    public void responseStarted(RequestRecord response) {
+        starts.accept(response);
+    }
+
+    @Override
+    public void responseEnded(RequestRecord response) {
+        Outcome outcome = response.outcome();
+        if (outcome.isOfVisitor()) {
             ofLoop.get().count(response, outcome);
+        } else if (outcome == Outcome.TO_PEER) {
+            bytesToPeers.add(response.bodyBytes());
+        }
+        MissReason reason = response.missReason();
+        if (reason != null && outcome.group().equals(Outcome.MISS.group())) {
+            Objects.requireNonNull(misses.get(reason)).increment();
         }
         next.responseEnded(response);
     }
@@ -122,19 +133,14 @@ public final class TrafficRecorder implements ResponseListener {
     }
 
     /**
-     * The numbers of a route since the start.
-     *
-     * @param name that of {@link Route#name}, or {@link #OTHER}
+     * Returns the numbers of each route since the start, by {@link Route#name} or {@link #OTHER}.
      */
-    public record Total(String name, RouteTraffic traffic) {}
-
-    /** Returns the numbers of each route, also of those without requests. */
-    public List<Total> routes() {
+    public Map<String, RouteTraffic> routes() {
         List<String> known;
         synchronized (names) {
             known = List.copyOf(names);
         }
-        List<Total> totals = new ArrayList<>();
+        Map<String, RouteTraffic> totals = new LinkedHashMap<>();
         for (int series = 0; series < known.size(); series++) {
             RouteTraffic sum = new RouteTraffic();
             for (LoopTraffic loop : loops) {
@@ -143,37 +149,29 @@ public final class TrafficRecorder implements ResponseListener {
                     sum.add(each);
                 }
             }
-            totals.add(new Total(known.get(series), sum));
+            totals.put(known.get(series), sum);
         }
         return totals;
     }
 
-    /** Returns the sum of the numbers of routes. */
-    public static RouteTraffic sum(List<Total> totals) {
-        RouteTraffic sum = new RouteTraffic();
-        totals.forEach(total -> sum.add(total.traffic()));
-        return sum;
+    /** Returns the numbers of all routes together. */
+    public RouteTraffic total() {
+        return RouteTraffic.sum(routes().values());
     }
 
     /** Returns how many requests reached an origin, by reason. */
     public Map<MissReason, Long> misses() {
         Map<MissReason, Long> sums = new EnumMap<>(MissReason.class);
-        for (MissReason reason : MissReason.values()) {
-            long sum = 0;
-            for (LoopTraffic loop : loops) {
-                sum += loop.misses(reason).sum();
-            }
-            sums.put(reason, sum);
-        }
+        misses.forEach((reason, count) -> sums.put(reason, count.sum()));
         return sums;
     }
 
     /** Returns the times to the first byte with these outcomes. */
-    public Latencies.Snapshot firstBytes(Outcome... outcomes) {
-        Latencies.Snapshot sum = Latencies.Snapshot.EMPTY;
+    public Histogram firstBytes(List<Outcome> outcomes) {
+        Histogram sum = new Histogram();
         for (LoopTraffic loop : loops) {
             for (Outcome outcome : outcomes) {
-                sum = sum.plus(loop.firstBytes[outcome.index()].snapshot());
+                sum.add(loop.firstBytes[RouteTraffic.index(outcome)]);
             }
         }
         return sum;

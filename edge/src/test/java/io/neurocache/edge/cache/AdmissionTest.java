@@ -6,6 +6,7 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.eviction.EvictionPolicy;
 import io.neurocache.edge.eviction.LruPolicy;
 import io.neurocache.edge.eviction.ObjectWords;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -84,7 +85,7 @@ class AdmissionTest {
             assertEquals(BODY, rig.get("/a").body());
             assertEquals(1, counters.stored.sum());
             assertEquals(BODY, rig.get("/a").body());
-            assertEquals(1, counters.hits.sum());
+            assertEquals(1, rig.edge().traffic().total().requests(Outcome.HITS));
             assertEquals(2, origin.requests().size());
             assertEquals(Map.of(), difference(policy[0]), "one hash for a key, in and out");
         }

@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.edge.traffic.RouteTraffic;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -311,10 +312,9 @@ class CacheTest {
             rig.get("/stale", "Cache-Control", "only-if-cached");
             rig.send("HEAD", "/other", "");
 
-            EdgeCounters counted = rig.edge().counters();
-            assertEquals(5, counted.requests.sum());
-            assertEquals(1, counted.hits.sum());
-            assertEquals(4, counted.misses.sum());
+            RouteTraffic counted = rig.edge().traffic().total();
+            assertEquals(1, counted.requests(Outcome.HITS));
+            assertEquals(4, counted.requests(Outcome.MISSES));
         }
     }
 }

@@ -11,6 +11,7 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.server.ServerCounters;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -144,11 +145,13 @@ class DamagedBodiesIT {
     @Test
     void aBodyThatIsStillArrivingHasItsChecksumInTheTrailers() throws Exception {
         body = MARK + "a".repeat(LARGE);
+        ServerCounters sent = holder.edge().serverCounters();
         var first = request(holder);
-        Await.until(() -> counters(holder).bytesFromOrigin.sum() > 100, () -> "no body");
+        Await.until(() -> sent.bodyBytesSent() > 100, () -> "no body");
         damage();
         var second = request(other);
-        Await.until(() -> counters(holder).bytesToPeers.sum() > 100, () -> "no peer");
+        // The first client can have only the half that the origin has sent.
+        Await.until(() -> sent.bodyBytesSent() > body.length() / 2 + 100, () -> "no peer");
 
         rest.complete(null);
 

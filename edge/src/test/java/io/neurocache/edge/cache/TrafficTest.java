@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.MissReason;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.edge.traffic.Outcome;
 import io.neurocache.edge.traffic.RouteTraffic;
-import io.neurocache.edge.traffic.TrafficRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,7 +38,7 @@ class TrafficTest {
     }
 
     private static RouteTraffic traffic(VirtualEdge rig) {
-        return TrafficRecorder.sum(rig.edge().traffic().routes());
+        return rig.edge().traffic().total();
     }
 
     @Test
@@ -58,11 +57,10 @@ class TrafficTest {
             rig.get("/language", "Accept-Language", "de");
             rig.get("/broken");
             rig.get("/health");
-            assertEquals(11, traffic(rig).requests());
+            assertEquals(11, traffic(rig).requests(Outcome.OF_VISITORS));
             Map<String, Long> outcomes = new TreeMap<>();
-            for (Outcome outcome : Outcome.values()) {
-                outcomes.put(outcome.text(), traffic(rig).requests(outcome));
-            }
+            Outcome.GROUPS.forEach(
+                    (name, group) -> outcomes.put(name, traffic(rig).requests(group)));
             assertEquals(
                     Map.of(
                             "hit", 1L, "peer", 0L, "stale", 0L, "origin", 8L, "error", 1L, "local",

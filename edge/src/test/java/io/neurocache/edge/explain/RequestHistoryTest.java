@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.Storability;
-import io.neurocache.edge.traffic.Outcome;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +29,11 @@ class RequestHistoryTest {
 
     @Test
     void keepsTheLastOutcomesInOrder() {
-        history.add(PAGE, Outcome.ORIGIN);
+        history.add(PAGE, Outcome.MISS);
         history.addHits(PAGE, 2);
         history.add(PAGE, Outcome.ERROR);
         assertEquals(
-                List.of(Outcome.ORIGIN, Outcome.HIT, Outcome.HIT, Outcome.ERROR),
+                List.of(Outcome.MISS, Outcome.HIT, Outcome.HIT, Outcome.ERROR),
                 history.find("http://example.com/page").outcomes(),
                 "both schemes are the same page");
         history.addHits(PAGE, 1_000_000);
@@ -77,8 +77,8 @@ class RequestHistoryTest {
     void keepsThePopularKeysInBoundedSpace() {
         for (int round = 0; round < 100; round++) {
             for (int i = 0; i < 1_000; i++) {
-                history.add("popular " + i, Outcome.ORIGIN);
-                history.add("crawled " + round + " " + i, Outcome.ORIGIN);
+                history.add("popular " + i, Outcome.MISS);
+                history.add("crawled " + round + " " + i, Outcome.MISS);
             }
         }
         double popular = known("popular ", 1_000);

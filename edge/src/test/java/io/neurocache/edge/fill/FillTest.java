@@ -45,7 +45,7 @@ class FillTest {
             for (int i = 0; i < CLIENTS; i++) {
                 answers.add(rig.begin("/cold"));
             }
-            assertEquals(CLIENTS, rig.edge().counters().requests.sum());
+            assertEquals(CLIENTS, rig.edge().inspector().inUse().waiting());
             allWait.countDown();
             for (Call answer : answers) {
                 assertEquals(body, answer.get().body());

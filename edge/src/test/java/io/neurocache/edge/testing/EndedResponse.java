@@ -1,8 +1,8 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.FinishedResponse;
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
@@ -22,13 +22,13 @@ public record EndedResponse(
         long firstByteNanos,
         long nanos,
         boolean isComplete,
-        ResponseOutcome outcome,
+        Outcome source,
         @Nullable MissReason missReason,
         @Nullable Route route,
         String upstream)
-        implements FinishedResponse {
+        implements RequestRecord {
     /** Returns a complete response of about a second. */
-    public static EndedResponse to(RequestHead request, ResponseOutcome outcome) {
+    public static EndedResponse to(RequestHead request, Outcome outcome) {
         return new EndedResponse(
                 request,
                 HttpVersion.HTTP_2,
@@ -53,11 +53,11 @@ public record EndedResponse(
     public static EndedResponse to(String target, String... fields) {
         return to(
                 new RequestHead("GET", "https", "www.example.com", target, Fields.of(fields)),
-                ResponseOutcome.HIT);
+                Outcome.HIT);
     }
 
     /** Returns a response to a plain request. */
-    public static EndedResponse of(ResponseOutcome outcome, int status, @Nullable Route route) {
+    public static EndedResponse of(Outcome outcome, int status, @Nullable Route route) {
         EndedResponse hit = to("/");
         return new EndedResponse(
                 hit.request,
@@ -69,7 +69,7 @@ public record EndedResponse(
                 hit.nanos,
                 true,
                 outcome,
-                outcome == ResponseOutcome.MISS ? MissReason.FIRST : null,
+                outcome == Outcome.MISS ? MissReason.FIRST : null,
                 route,
                 "");
     }

@@ -3,28 +3,28 @@ package io.neurocache.edge.traffic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.Histogram;
 import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.ResponseListener;
-import io.neurocache.edge.exchange.ResponseOutcome;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.PeerRequestInfo;
-import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.Latencies;
 import io.neurocache.edge.insight.MissReason;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.edge.testing.Rules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TrafficRecorderTest {
-    private final TrafficRecorder recorder = new TrafficRecorder(ResponseListener.NONE);
+    private final LongAdder bytesToPeers = new LongAdder();
+    private final TrafficRecorder recorder =
+            new TrafficRecorder(_ -> {}, ResponseListener.NONE, bytesToPeers);
 
     private static Rule route(String pattern) {
         return Rules.of(
@@ -32,7 +32,7 @@ class TrafficRecorderTest {
     }
 
     private RouteTraffic sum() {
-        return TrafficRecorder.sum(recorder.routes());
+        return recorder.total();
     }
 
     @ParameterizedTest
@@ -42,31 +42,29 @@ class TrafficRecorderTest {
         "HIT, 503, ERROR",
         "STALE, 200, STALE",
         "PEER, 200, PEER",
-        "MISS, 200, ORIGIN",
-        "REVALIDATED, 200, ORIGIN",
-        "PASS, 302, ORIGIN",
+        "MISS, 200, MISS",
+        "REVALIDATED, 200, REVALIDATED",
+        "PASS, 302, PASS",
         "PASS, 500, ERROR",
         "LOCAL, 502, ERROR",
         "LOCAL, 301, LOCAL",
         "LOCAL, 0, LOCAL"
     })
-    void eachRequestHasOneOutcome(ResponseOutcome served, int status, Outcome expected) {
+    void eachRequestHasOneOutcome(Outcome served, int status, Outcome expected) {
         recorder.responseEnded(EndedResponse.of(served, status, null));
-        assertEquals(1, sum().requests());
-        assertEquals(1, sum().requests(expected, status / 100));
-        assertEquals(1, sum().statuses(status / 100));
-        assertEquals(2326, sum().bytes(expected));
+        assertEquals(1, sum().requests(Outcome.OF_VISITORS));
+        assertEquals(1, sum().requests(List.of(expected), status / 100));
+        assertEquals(1, sum().requests(Outcome.OF_VISITORS, status / 100));
+        assertEquals(2326, sum().bytes(List.of(expected)));
     }
 
     @Test
     void requestsOfOperatorsAndOtherEdgesAreNotCounted() {
-        recorder.responseEnded(EndedResponse.of(ResponseOutcome.OPERATOR, 200, null));
-        recorder.responseEnded(EndedResponse.of(ResponseOutcome.TO_PEER, 200, null));
-        String peer = new PeerRequestInfo(2, 0, 0, false, "").fieldValue();
-        RequestHead request =
-                new RequestHead("GET", "https", "", "/", Fields.of(PeerRequestInfo.NAME, peer));
-        recorder.responseEnded(EndedResponse.to(request, ResponseOutcome.LOCAL));
-        assertEquals(0, sum().requests());
+        recorder.responseEnded(EndedResponse.of(Outcome.OPERATOR, 200, null));
+        recorder.responseEnded(EndedResponse.of(Outcome.TO_PEER, 200, null));
+        recorder.responseEnded(EndedResponse.of(Outcome.TO_PEER, 504, null));
+        assertEquals(0, sum().requests(Outcome.OF_VISITORS));
+        assertEquals(2 * 2326, bytesToPeers.sum());
     }
 
     @Test
@@ -74,15 +72,14 @@ class TrafficRecorderTest {
         Routes first = recorder.register(new Routes(List.of(route("*.js"), route("**"))));
         first.all()
                 .forEach(each ->
-                        recorder.responseEnded(
-                                EndedResponse.of(ResponseOutcome.HIT, 200, each.route())));
+                        recorder.responseEnded(EndedResponse.of(Outcome.HIT, 200, each.route())));
         Routes second = recorder.register(new Routes(List.of(route("**"))));
         recorder.responseEnded(
-                EndedResponse.of(ResponseOutcome.MISS, 200, second.all().getFirst().route()));
+                EndedResponse.of(Outcome.MISS, 200, second.all().getFirst().route()));
         List<String> numbers = new ArrayList<>();
-        for (TrafficRecorder.Total each : recorder.routes()) {
-            numbers.add(each.name() + " " + each.traffic().requests());
-        }
+        recorder.routes()
+                .forEach((name, each) ->
+                        numbers.add(name + " " + each.requests(Outcome.OF_VISITORS)));
         assertEquals(List.of("other 0", "*.js 1", "** 2"), numbers);
         assertEquals(1, recorder.misses().get(MissReason.FIRST));
     }
@@ -96,12 +93,10 @@ class TrafficRecorderTest {
         recorder.register(new Routes(many))
                 .all()
                 .forEach(each ->
-                        recorder.responseEnded(
-                                EndedResponse.of(ResponseOutcome.HIT, 200, each.route())));
+                        recorder.responseEnded(EndedResponse.of(Outcome.HIT, 200, each.route())));
         assertEquals(TrafficRecorder.MAX_ROUTES + 1, recorder.routes().size());
-        TrafficRecorder.Total shared = recorder.routes().getFirst();
-        assertEquals(TrafficRecorder.OTHER, shared.name());
-        assertEquals(5, shared.traffic().requests());
+        RouteTraffic shared = recorder.routes().values().iterator().next();
+        assertEquals(5, shared.requests(Outcome.HITS));
     }
 
     @Test
@@ -119,10 +114,10 @@ class TrafficRecorderTest {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertEquals(4000, sum().requests(Outcome.HIT));
-        assertEquals(4000, sum().durations()[Latencies.LIMITS]);
-        Latencies.Snapshot firstBytes = recorder.firstBytes(Outcome.HIT);
+        assertEquals(4000, sum().requests(Outcome.HITS));
+        assertEquals(4000, sum().durations().count());
+        Histogram firstBytes = recorder.firstBytes(Outcome.HITS);
         assertEquals(4000, firstBytes.count());
-        assertTrue(firstBytes.quantile(.5) > 1.7 && firstBytes.quantile(.5) < 2.3);
+        assertTrue(firstBytes.quantileMillis(.5) > 1.7 && firstBytes.quantileMillis(.5) < 2.3);
     }
 }

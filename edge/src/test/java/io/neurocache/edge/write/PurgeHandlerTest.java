@@ -11,6 +11,7 @@ import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
@@ -198,7 +199,7 @@ class PurgeHandlerTest {
             origin.fails();
 
             assertEquals("v001", rig.get(PATH).body());
-            assertEquals(1, rig.edge().counters().servedStale.sum());
+            assertEquals(1, rig.edge().traffic().total().requests(List.of(Outcome.STALE)));
         }
     }
 
@@ -217,7 +218,7 @@ class PurgeHandlerTest {
             assertTrue(EdgeRig.status(rig.get(PATH)).contains("hit"));
             origin.fails();
             assertEquals(503, rig.get("/cache/other").statusCode());
-            assertEquals(0, rig.edge().counters().servedStale.sum());
+            assertEquals(0, rig.edge().traffic().total().requests(List.of(Outcome.STALE)));
         }
     }
 

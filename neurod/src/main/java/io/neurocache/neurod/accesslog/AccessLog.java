@@ -1,9 +1,9 @@
 package io.neurocache.neurod.accesslog;
 
 import io.netty.util.concurrent.FastThreadLocal;
-import io.neurocache.edge.exchange.FinishedResponse;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.ResponseListener;
-import io.neurocache.edge.exchange.ResponseOutcome;
 import io.neurocache.neurod.config.AccessLogSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,8 +114,8 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
     }
 
     @Override
-    public void responseEnded(FinishedResponse response) {
-        if (response.outcome() == ResponseOutcome.TO_PEER) {
+    public void responseEnded(RequestRecord response) {
+        if (response.outcome() == Outcome.TO_PEER) {
             return;
         }
         Lines lines = ofEventLoop.get();

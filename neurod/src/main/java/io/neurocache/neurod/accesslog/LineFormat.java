@@ -2,8 +2,7 @@ package io.neurocache.neurod.accesslog;
 
 import io.netty.util.NetUtil;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.exchange.FinishedResponse;
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlText;
@@ -20,7 +19,7 @@ enum LineFormat {
     /** One JSON object; all fields are always present and in the same order. */
     JSON {
         @Override
-        void append(LineBuffer to, FinishedResponse response, long millis) {
+        void append(LineBuffer to, RequestRecord response, long millis) {
             RequestHead request = response.request();
             Route route = response.route();
             to.add("{\"ts\":\"").addTime(millis, ISO).add(".").add(Math.floorMod(millis, 1000L), 3);
@@ -35,11 +34,8 @@ enum LineFormat {
             long micros = response.nanos() / 1000;
             to.add(",\"duration\":").add(micros / MICROS, 1).add(".").add(micros % MICROS, 6);
             to.add(",\"complete\":").add(response.isComplete() ? "true" : "false");
-            to.add(",\"cache\":\"").add(outcome(response.outcome()));
-            text(
-                    to.add("\",\"route\":\""),
-                    route == null ? "" : route.pattern().toString(),
-                    Escaping.JSON);
+            to.add(",\"cache\":\"").add(response.outcome().text());
+            text(to.add("\",\"route\":\""), route == null ? "" : route.name(), Escaping.JSON);
             text(to.add("\",\"origin\":\""), response.upstream(), Escaping.JSON);
             uri(to.add("\",\"referer\":\""), field(request, "Referer"), Escaping.JSON);
             text(to.add("\",\"user_agent\":\""), field(request, "User-Agent"), Escaping.JSON);
@@ -49,7 +45,7 @@ enum LineFormat {
     /** The combined log format. */
     COMBINED {
         @Override
-        void append(LineBuffer to, FinishedResponse response, long millis) {
+        void append(LineBuffer to, RequestRecord response, long millis) {
             RequestHead request = response.request();
             to.add(NetUtil.toAddressString(response.visitor().address()))
                     .add(" - - [")
@@ -82,7 +78,7 @@ enum LineFormat {
      *
      * @param millis the time at the end of the response, since the epoch
      */
-    abstract void append(LineBuffer to, FinishedResponse response, long millis);
+    abstract void append(LineBuffer to, RequestRecord response, long millis);
 
     private static String protocol(HttpVersion version) {
         return switch (version) {
@@ -90,18 +86,6 @@ enum LineFormat {
             case HTTP_1_1 -> "HTTP/1.1";
             case HTTP_2 -> "HTTP/2.0";
             case HTTP_3 -> "HTTP/3.0";
-        };
-    }
-
-    private static String outcome(ResponseOutcome outcome) {
-        return switch (outcome) {
-            case HIT -> "hit";
-            case STALE -> "stale";
-            case REVALIDATED -> "revalidated";
-            case MISS -> "miss";
-            case PASS -> "pass";
-            case PEER, TO_PEER -> "peer";
-            case LOCAL, OPERATOR -> "local";
         };
     }
 

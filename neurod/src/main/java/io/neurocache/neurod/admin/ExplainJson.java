@@ -2,11 +2,11 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.StoredCopy;
 import io.neurocache.edge.explain.UrlReport;
-import io.neurocache.edge.traffic.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -75,7 +75,7 @@ record ExplainJson(
                 origin(report),
                 stored(report.copy(), explanation.now()),
                 fields,
-                report.history().outcomes().stream().map(Outcome::text).toList(),
+                report.history().outcomes().stream().map(Outcome::group).toList(),
                 explanation.node(),
                 explanation.edges().stream()
                         .map(id -> new Holder(id, explanation.holders().contains(id)))

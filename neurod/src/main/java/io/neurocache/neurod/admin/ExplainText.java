@@ -1,12 +1,11 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.explain.OriginError;
 import io.neurocache.edge.explain.OriginResponse;
 import io.neurocache.edge.explain.StoredCopy;
-import io.neurocache.edge.traffic.Outcome;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -130,12 +129,12 @@ final class ExplainText {
 
     private static String requests(List<Outcome> outcomes, int node) {
         List<String> counts = new ArrayList<>();
-        for (Outcome outcome : Outcome.values()) {
-            int count = Collections.frequency(outcomes, outcome);
+        Outcome.GROUPS.forEach((name, group) -> {
+            long count = outcomes.stream().filter(group::contains).count();
             if (count > 0) {
-                counts.add(count + " " + outcome.text());
+                counts.add(count + " " + name);
             }
-        }
+        });
         return "Last requests through n" + node + ": " + String.join(", ", counts);
     }
 

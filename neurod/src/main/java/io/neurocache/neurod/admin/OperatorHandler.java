@@ -16,7 +16,6 @@ import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Problem;
-import io.neurocache.neurod.metrics.MetricsJson;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.HardState;
@@ -218,7 +217,7 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private void metricsJson(Exchange exchange) {
         if (mayRead(exchange)) {
-            byte[] body = MetricsJson.render(metrics.collect());
+            byte[] body = metrics.json();
             responses.send(exchange, 200, Responses.JSON, body, Fields.EMPTY);
         }
     }

@@ -1,10 +1,10 @@
 package io.neurocache.neurod.events;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.neurocache.base.Histogram;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.Latencies;
-import io.neurocache.edge.traffic.Outcome;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.traffic.RouteTraffic;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBody.KeyCount;
 import io.neurocache.neurod.eviction.EvictionManager;
@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,16 +61,10 @@ final class CacheEvents {
     private final Supplier<byte[]> metrics;
     private final Supplier<PredictionStatus> prediction;
     private final EvictionManager eviction;
-    private final TopKeys hitKeys;
-    private final TopKeys missKeys;
+    private final Summary hits;
+    private final Summary misses;
     private final Consumer<EventBody> publisher;
 
-    private long hits;
-    private long misses;
-    private long hitBytes;
-    private long missBytes;
-    private Latencies.Snapshot hitTimes;
-    private Latencies.Snapshot missTimes;
     private int seconds = IDLE_SECONDS;
     private @Nullable ObjectNode lastStats;
     private String lastModel = "";
@@ -100,54 +95,54 @@ final class CacheEvents {
         this.metrics = metrics;
         this.prediction = prediction;
         this.eviction = eviction;
-        this.hitKeys = hitKeys;
-        this.missKeys = missKeys;
+        this.hits = new Summary("hit", Outcome.HITS, hitKeys, edge::addHits);
+        this.misses = new Summary("miss", Outcome.MISSES, missKeys, (_, _) -> {});
         this.publisher = publisher;
-        EdgeCounters counters = edge.counters();
-        this.hits = counters.hits.sum();
-        this.misses = counters.misses.sum();
-        this.hitBytes = counters.bytesFromCache.sum();
-        this.missBytes = fetchedBytes(counters);
-        this.hitTimes = hitTimes();
-        this.missTimes = missTimes();
-    }
-
-    private Latencies.Snapshot hitTimes() {
-        return edge.traffic().firstBytes(Outcome.HIT, Outcome.STALE);
-    }
-
-    private Latencies.Snapshot missTimes() {
-        return edge.traffic().firstBytes(Outcome.PEER, Outcome.ORIGIN);
-    }
-
-    private static long fetchedBytes(EdgeCounters counters) {
-        return counters.bytesFromOrigin.sum() + counters.bytesFromPeers.sum();
     }
 
     /** Publishes a summary of recent hits and misses; called four times a second. */
     void publishRequests() {
-        EdgeCounters counters = edge.counters();
-        List<KeyCount> topHits = hitKeys.drain(MAX_TOP, edge::addHits);
-        List<KeyCount> topMisses = missKeys.drain(MAX_TOP, (_, _) -> {});
-        long nowHits = counters.hits.sum();
-        if (nowHits > hits) {
-            long nowBytes = counters.bytesFromCache.sum();
-            Latencies.Snapshot nowTimes = hitTimes();
-            double p99 = nowTimes.since(hitTimes).quantile(P99);
-            publishSummary("hit", nowHits - hits, nowBytes - hitBytes, topHits, p99);
-            hits = nowHits;
-            hitBytes = nowBytes;
-            hitTimes = nowTimes;
+        RouteTraffic total = edge.traffic().total();
+        hits.publish(total);
+        misses.publish(total);
+    }
+
+    /** Summarizes the requests with some outcomes, and remembers how many were published. */
+    private final class Summary {
+        private final String type;
+        private final List<Outcome> outcomes;
+        private final TopKeys keys;
+        private final ObjIntConsumer<String> keyCounts;
+        private long requests;
+        private long bytes;
+        private Histogram times = new Histogram();
+
+        Summary(
+                String type,
+                List<Outcome> outcomes,
+                TopKeys keys,
+                ObjIntConsumer<String> keyCounts) {
+            this.type = type;
+            this.outcomes = outcomes;
+            this.keys = keys;
+            this.keyCounts = keyCounts;
         }
-        long nowMisses = counters.misses.sum();
-        if (nowMisses > misses) {
-            long nowBytes = fetchedBytes(counters);
-            Latencies.Snapshot nowTimes = missTimes();
-            double p99 = nowTimes.since(missTimes).quantile(P99);
-            publishSummary("miss", nowMisses - misses, nowBytes - missBytes, topMisses, p99);
-            misses = nowMisses;
-            missBytes = nowBytes;
-            missTimes = nowTimes;
+
+        void publish(RouteTraffic total) {
+            List<KeyCount> top = keys.drain(MAX_TOP, keyCounts);
+            long count = total.requests(outcomes) - requests;
+            if (count > 0) {
+                Histogram now = edge.traffic().firstBytes(outcomes);
+                publishSummary(
+                        type,
+                        count,
+                        total.bytes(outcomes) - bytes,
+                        top,
+                        now.since(times).quantileMillis(P99));
+                requests += count;
+                bytes = total.bytes(outcomes);
+                times = now;
+            }
         }
     }
 
@@ -159,8 +154,8 @@ final class CacheEvents {
                         .toList();
         publisher.accept(
                 type.equals("hit")
-                        ? new EventBody.Hits(count, Math.max(0, bytes), keys, p99)
-                        : new EventBody.Misses(count, Math.max(0, bytes), keys, p99));
+                        ? new EventBody.Hits(count, bytes, keys, p99)
+                        : new EventBody.Misses(count, bytes, keys, p99));
     }
 
     /** Publishes the parts of the state that have changed; called once a second. */
@@ -248,7 +243,8 @@ final class CacheEvents {
             var prefetches = status.stats().prefetches();
             boolean isKnown = prefetches.used() + prefetches.late() + prefetches.unused() > 0;
             double precision = isKnown ? prefetches.precision() : Double.NaN;
-            publisher.accept(new EventBody.Model(id, precision, status.steps().micros(.5)));
+            publisher.accept(
+                    new EventBody.Model(id, precision, status.steps().quantileMillis(.5) * 1_000));
         }
     }
 

@@ -7,7 +7,6 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.predict.prefetch.PrefetchCache;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -47,22 +46,6 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
     }
 
     @Override
-    public void responseSent(
-            InetAddress client,
-            String key,
-            ResponseKind how,
-            long bytes,
-            long ttlSeconds,
-            long waitedMicros) {
-        // CacheEvents publishes summaries of responses.
-    }
-
-    @Override
-    public void originFailed(String key) {
-        // CacheEvents publishes summaries of responses.
-    }
-
-    @Override
     public void stored(String key, int id, FillInfo how) {
         int represented = fills.sample(System.nanoTime());
         if (represented == 0) {
@@ -78,11 +61,6 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
         int peer = Math.max(0, how.peer());
         publisher.accept(
                 new EventBody.Fill(shown(key), from, how.bytes(), millis, peer, represented));
-    }
-
-    @Override
-    public void prefetched(String name, boolean isStored) {
-        // Published by ended(), once it is known whether the prefetch was useful.
     }
 
     @Override

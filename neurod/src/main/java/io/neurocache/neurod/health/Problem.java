@@ -2,7 +2,6 @@ package io.neurocache.neurod.health;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.neurod.events.journal.EventBody;
-import io.neurocache.neurod.json.JsonFields;
 import java.util.Locale;
 
 /**
@@ -31,18 +30,6 @@ public record Problem(
         /** It becomes one, or something is lost that visitors do not notice. */
         @JsonProperty("warning")
         WARNING
-    }
-
-    /** Returns the fields for /metrics.json. */
-    public JsonFields fields() {
-        return new JsonFields()
-                .text("id", id)
-                .text("severity", severity.name().toLowerCase(Locale.ROOT))
-                .text("subject", subject)
-                .number("since", sinceMillis)
-                .number("count", count)
-                .text("message", message)
-                .text("hint", hint);
     }
 
     /** Returns the event for its start, a change or its end. */

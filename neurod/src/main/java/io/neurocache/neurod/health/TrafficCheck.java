@@ -5,9 +5,8 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.traffic.Outcome;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.traffic.RouteTraffic;
-import io.neurocache.edge.traffic.TrafficRecorder;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
 import java.util.HashMap;
@@ -26,7 +25,8 @@ final class TrafficCheck {
     private static final int CALLS_PER_ERROR = 10;
 
     private static final String HINT =
-            "Check the server and the way to it. Stored pages are served as long as they may be.";
+            "Check the server and the way to it. Stale pages are served for as long as"
+                    + " stale-if-error allows.";
 
     private final Edge edge;
     private final RecentErrors ofVisitors = new RecentErrors();
@@ -50,9 +50,9 @@ final class TrafficCheck {
     }
 
     private void visitors(List<Finding> findings) {
-        RouteTraffic sum = TrafficRecorder.sum(edge.traffic().routes());
-        long requests = sum.requests() - sum.requests(Outcome.LOCAL);
-        ofVisitors.add(requests, sum.requests(Outcome.ERROR));
+        RouteTraffic total = edge.traffic().total();
+        long requests = total.requests(Outcome.HITS) + total.requests(Outcome.MISSES);
+        ofVisitors.add(requests, total.requests(List.of(Outcome.ERROR)));
         if (ofVisitors.isAtLeastOneIn(VISITORS_PER_ERROR)) {
             findings.add(
                     new Finding(

@@ -1,4 +1,4 @@
-/** Writes and reads small JSON objects. All JSON of the daemon goes through this package. */
+/** How measured numbers are written as JSON. */
 @NullMarked
 package io.neurocache.neurod.json;
 

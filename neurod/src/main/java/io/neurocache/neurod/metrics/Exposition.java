@@ -1,86 +1,63 @@
 package io.neurocache.neurod.metrics;
 
-import io.neurocache.edge.insight.Latencies;
+import io.neurocache.base.Histogram;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Writes metrics in the Prometheus text format 0.0.4. All samples of a family must follow its
- * header. Confined to one thread.
- */
+/** Writes metrics in the Prometheus text format 0.0.4. Unknown values are left out. */
 final class Exposition {
     private final StringBuilder out = new StringBuilder(16_384);
-    private String name = "";
 
-    /** The types of metrics. */
-    enum Type {
-        COUNTER("counter"),
-        GAUGE("gauge"),
-        HISTOGRAM("histogram"),
-        SUMMARY("summary");
-
-        private final String text;
-
-        Type(String text) {
-            this.text = text;
+    /** Adds a metric with the value that {@link Metric#read} has returned. */
+    void add(Metric metric, @Nullable Object value) {
+        out.append("# HELP ").append(metric.family()).append(' ').append(metric.help());
+        out.append("\n# TYPE ").append(metric.family()).append(' ');
+        out.append(Sample.lower(metric.type())).append('\n');
+        if (value instanceof Map<?, ?> series) {
+            series.forEach((key, each) -> add(metric, labels(metric, key), each));
+        } else {
+            add(metric, List.of(), value);
         }
     }
 
-    /** Starts a family. */
-    Exposition family(String newName, Type type, String help) {
-        name = newName;
-        out.append("# HELP ").append(name).append(' ').append(help).append('\n');
-        out.append("# TYPE ").append(name).append(' ').append(type.text).append('\n');
-        return this;
-    }
-
-    /**
-     * Adds a sample to the family.
-     *
-     * @param labels names and values in turn
-     */
-    void sample(double value, String... labels) {
-        line("", value, labels);
-    }
-
-    /** Adds a sample with an integer. */
-    void sample(long value, String... labels) {
-        line("", (double) value, labels);
-    }
-
-    /**
-     * Adds a histogram to the family.
-     *
-     * @param cumulative as returned by {@link Latencies.Snapshot#cumulative}
-     * @param labels names and values in turn
-     */
-    void histogram(long[] cumulative, long totalNanos, String... labels) {
-        String[] withLimit = new String[labels.length + 2];
-        System.arraycopy(labels, 0, withLimit, 0, labels.length);
-        withLimit[labels.length] = "le";
-        for (int i = 0; i < cumulative.length; i++) {
-            withLimit[labels.length + 1] =
-                    i == Latencies.LIMITS ? "+Inf" : Double.toString(Latencies.limitSeconds(i));
-            line("_bucket", (double) cumulative[i], withLimit);
+    private static List<String> labels(Metric metric, Object key) {
+        List<String> labels = new ArrayList<>();
+        for (Object each : key instanceof List<?> values ? values : List.of(key)) {
+            String value =
+                    metric.type() == Metric.Type.SUMMARY
+                            ? Double.toString(
+                                    Integer.parseInt(each.toString().substring(1)) / 100.0)
+                            : each.toString();
+            String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+            labels.add(metric.labels().get(labels.size()) + "=\"" + escaped + "\"");
         }
-        line("_sum", totalNanos / 1e9, labels);
-        line("_count", (double) cumulative[Latencies.LIMITS], labels);
+        return labels;
     }
 
-    private void line(String suffix, double value, String... labels) {
-        out.append(name).append(suffix);
-        for (int i = 0; i < labels.length; i += 2) {
-            out.append(i == 0 ? '{' : ',').append(labels[i]).append("=\"");
-            out.append(escaped(labels[i + 1])).append('"');
+    private void add(Metric metric, List<String> labels, @Nullable Object value) {
+        if (value instanceof Number number) {
+            line(metric.family(), labels, number.doubleValue());
+        } else if (value instanceof Histogram times && times.count() > 0) {
+            long[] cumulative = times.cumulative();
+            for (int i = 0; i < cumulative.length; i++) {
+                List<String> withLimit = new ArrayList<>(labels);
+                withLimit.add(
+                        "le=\""
+                                + (i == Histogram.LIMITS ? "+Inf" : Histogram.limitSeconds(i))
+                                + "\"");
+                line(metric.family() + "_bucket", withLimit, (double) cumulative[i]);
+            }
+            line(metric.family() + "_sum", labels, times.totalNanos() / 1e9);
+            line(metric.family() + "_count", labels, (double) cumulative[Histogram.LIMITS]);
         }
-        out.append(labels.length == 0 ? " " : "} ").append(number(value)).append('\n');
     }
 
-    /** Formats integers without a decimal point. */
-    private static String number(double value) {
-        return value == (long) value ? Long.toString((long) value) : Double.toString(value);
-    }
-
-    private static String escaped(String value) {
-        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    private void line(String name, List<String> labels, double value) {
+        out.append(name).append(labels.isEmpty() ? " " : "{" + String.join(",", labels) + "} ");
+        out.append(value == (long) value ? Long.toString((long) value) : Double.toString(value));
+        out.append('\n');
     }
 
     @Override

@@ -1,106 +1,95 @@
 package io.neurocache.neurod.metrics;
 
-import io.neurocache.neurod.json.JsonFields;
+import io.neurocache.base.Counters;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A metric of the node and its current value.
+ * The definition of a metric. /metrics.json, /metrics and the reference are all written from it.
  *
  * @param section its object in /metrics.json
- * @param name its field in that object, with the unit last
- * @param kind how its value changes
- * @param help one sentence for /metrics; empty if it has this in another form
- * @param value the current value
+ * @param name its field there, with the unit last; empty if it is the whole section
+ * @param family its name in /metrics; empty if it is not there
+ * @param labels the names of its labels
+ * @param help what it means, in sentences
+ * @param read returns a number, or a map from label values to numbers or histograms; several label
+ *     values are a list. Null and NaN mean that it is unknown. For {@link Type#JSON} it may return
+ *     anything that Jackson writes
  */
-public record Metric(String section, String name, Kind kind, String help, Value value) {
-    /** How a metric's value changes. */
-    public enum Kind {
-        /** Only increases, starting from 0 with the process. */
+record Metric(
+        String section,
+        String name,
+        String family,
+        Type type,
+        List<String> labels,
+        String help,
+        Function<Sample, @Nullable Object> read) {
+
+    /** The types of Prometheus, and one for what it does not get. */
+    enum Type {
         COUNTER,
-        /** Increases and decreases. */
         GAUGE,
-        /** Text. Becomes a label of the info metric in /metrics. */
-        INFO
+        HISTOGRAM,
+        /** Quantiles, labeled "p50" and so on. */
+        SUMMARY,
+        /** Text, tables, and numbers that Prometheus derives from other metrics. */
+        JSON
     }
 
-    /** The value of a metric. */
-    public sealed interface Value {}
-
-    /** An integer. */
-    public record Whole(long number) implements Value {}
-
-    /** A ratio or a duration. */
-    public record Real(double number) implements Value {}
-
-    /** Not known yet, such as a ratio whose divisor is 0: null in JSON, omitted in /metrics. */
-    public record Unknown() implements Value {}
-
-    /** A string. */
-    public record Text(String text) implements Value {}
-
-    /** One number for each value of a label. */
-    public record ByLabel(String label, List<Labelled> values) implements Value {}
+    /** Returns whether it is in /metrics.json. */
+    boolean isInJson() {
+        return !section.isEmpty();
+    }
 
     /**
-     * Several numbers for each id: an array of objects in JSON, a label in /metrics.
+     * Adds definitions to a list. A name may end with labels, as in {@code ops{op}}.
      *
-     * @param names the names of the numbers
+     * @param section the object in /metrics.json; empty for metrics that only /metrics has
+     * @param prefix precedes the names in /metrics
      */
-    public record ById(List<String> names, List<Numbered> values) implements Value {}
+    record Section(List<Metric> all, String section, String prefix) {
+        void counter(String name, String help, Function<Sample, @Nullable Object> read) {
+            add(Type.COUNTER, name, help, read);
+        }
 
-    /**
-     * The numbers of one id.
-     *
-     * @param numbers in the order of the names; NaN if unknown
-     */
-    public record Numbered(int id, List<Double> numbers) {}
+        void gauge(String name, String help, Function<Sample, @Nullable Object> read) {
+            add(Type.GAUGE, name, help, read);
+        }
 
-    /** Quantiles of a distribution, in the metric's unit. */
-    public record Quantiles(List<Quantile> values) implements Value {}
+        void json(String name, String help, Function<Sample, @Nullable Object> read) {
+            add(Type.JSON, name, help, read);
+        }
 
-    /**
-     * A quantile.
-     *
-     * @param percent 1 to 99
-     * @param value NaN if unknown
-     */
-    public record Quantile(int percent, double value) {}
+        /** Adds those counters of a module that belong to this section. */
+        void counters(Counters definitions, Function<Sample, Counters> live) {
+            for (int i = 0; i < definitions.all().size(); i++) {
+                int index = i;
+                Counters.Counter each = definitions.all().get(index);
+                if (each.section().equals(section)) {
+                    counter(
+                            each.name(),
+                            each.help(),
+                            s -> live.apply(s).all().get(index).value().sum());
+                }
+            }
+        }
 
-    /** A section that is an array of objects in JSON; not in /metrics. */
-    public record Rows(List<JsonFields> rows) implements Value {}
-
-    /** The number for one label value. */
-    public record Labelled(String labelValue, long number) {}
-
-    /** Creates a counter. */
-    public static Metric counter(String section, String name, String help, long value) {
-        return new Metric(section, name, Kind.COUNTER, help, new Whole(value));
-    }
-
-    /** Creates a gauge with an integer value. */
-    public static Metric gauge(String section, String name, String help, long value) {
-        return new Metric(section, name, Kind.GAUGE, help, new Whole(value));
-    }
-
-    /** Creates a gauge with a floating-point value. */
-    public static Metric real(String section, String name, String help, double value) {
-        return new Metric(section, name, Kind.GAUGE, help, new Real(value));
-    }
-
-    /** Creates a ratio, unknown while {@code whole} is 0. */
-    public static Metric ratio(String section, String name, String help, long part, long whole) {
-        Value value = whole == 0 ? new Unknown() : new Real((double) part / whole);
-        return new Metric(section, name, Kind.GAUGE, help, value);
-    }
-
-    /** Creates a section of rows. */
-    static Metric rows(String section, List<JsonFields> rows) {
-        return new Metric(section, "", Kind.GAUGE, "", new Rows(rows));
-    }
-
-    /** Creates a text metric. */
-    public static Metric text(String section, String name, @Nullable String text) {
-        return new Metric(section, name, Kind.INFO, "", new Text(text == null ? "" : text));
+        void add(Type type, String name, String help, Function<Sample, @Nullable Object> read) {
+            List<String> parts = List.of(name.split("[{,}]", 0));
+            String family =
+                    type == Type.JSON
+                            ? ""
+                            : prefix + parts.getFirst() + (type == Type.COUNTER ? "_total" : "");
+            all.add(
+                    new Metric(
+                            section,
+                            parts.getFirst(),
+                            family,
+                            type,
+                            parts.subList(1, parts.size()),
+                            help,
+                            read));
+        }
     }
 }

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Histogram;
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.traffic.RouteTraffic;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.ByteArrayInputStream;
@@ -100,6 +103,32 @@ public final class MetricsHistory {
         if (Files.exists(file)) {
             load();
         }
+    }
+
+    /** Returns the numbers of this node in the order of {@link #COLUMNS}. */
+    static long[] columns(RouteTraffic total) {
+        Map<String, Long> numbers = Sample.outcomes(total);
+        numbers.putAll(Sample.statuses(total));
+        numbers.put("cache_kib", total.bytes(Metrics.FROM_CACHE) / KIB);
+        numbers.put(
+                "fetched_kib",
+                (total.bytes(Metrics.FROM_ORIGIN) + total.bytes(Metrics.FROM_PEERS)) / KIB);
+        return COLUMNS.stream().mapToLong(column -> numbers.getOrDefault(column, 0L)).toArray();
+    }
+
+    /** Returns the numbers of an origin in the order of {@link #ORIGIN_COLUMNS}. */
+    static long[] columns(OriginStats origin) {
+        long[] times = origin.latencies().cumulative();
+        long[] numbers = new long[ORIGIN_COLUMNS.size()];
+        numbers[0] = origin.calls();
+        numbers[1] = origin.errors();
+        long before = 0;
+        for (int i = 2; i < numbers.length; i++) {
+            int limit = i == numbers.length - 1 ? Histogram.LIMITS : 2 * i;
+            numbers[i] = times[limit] - before;
+            before = times[limit];
+        }
+        return numbers;
     }
 
     /**
@@ -212,8 +241,10 @@ public final class MetricsHistory {
 
     // ---- For clients.
 
-    /** Adds what this node has served in the last minutes to the section {@code recent}. */
-    synchronized void addRecent(List<Metric> all, long nowMillis) {
+    /** What this node has served in the last minutes. The ratio is NaN without requests. */
+    record Recent(double requestsPerSecond, double hitRatio) {}
+
+    synchronized Recent recent(long nowMillis) {
         long now = nowMillis / 1_000;
         long requests = 0;
         long fromCache = 0;
@@ -225,9 +256,7 @@ public final class MetricsHistory {
                 fromCache += column <= FROM_CACHE ? row[column] : 0;
             }
         }
-        double perSecond = (double) requests / (now - first + 1);
-        all.add(Metric.real("recent", "requests_per_s", "", perSecond));
-        all.add(Metric.ratio("recent", "hit_ratio", "", fromCache, requests));
+        return new Recent((double) requests / (now - first + 1), (double) fromCache / requests);
     }
 
     /**

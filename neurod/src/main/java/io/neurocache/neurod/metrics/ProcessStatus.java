@@ -5,10 +5,10 @@ import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads memory and thread counts from the kernel and the JVM. Safe from any thread. */
 final class ProcessStatus {
@@ -20,49 +20,65 @@ final class ProcessStatus {
     private ProcessStatus() {}
 
     /**
-     * Returns a memory size from {@code /proc/self/status}, in bytes. Empty if it cannot be read,
-     * as on other systems than Linux.
+     * Returns a memory size from {@code /proc/self/status}, in bytes. Null if it cannot be read, as
+     * on other systems than Linux.
      *
      * @param name such as VmRSS or RssAnon
      */
-    static OptionalLong kernelBytes(String name) {
+    static @Nullable Long kernelBytes(String name) {
         try {
             for (String line : Files.readAllLines(STATUS)) {
                 if (line.startsWith(name + ":")) {
                     String digits = line.replaceAll("[^0-9]", "");
-                    return OptionalLong.of(Long.parseLong(digits) * 1024);
+                    return Long.parseLong(digits) * 1024;
                 }
             }
-            return OptionalLong.empty();
+            return null;
         } catch (IOException e) {
             // Missing on other systems and unreadable in some containers. The metric is omitted
             // then.
-            return OptionalLong.empty();
+            return null;
         }
     }
 
-    /** Returns the number of open files and sockets; empty if it cannot be read. */
-    static OptionalLong openFiles() {
+    /** Returns the number of open files and sockets; null if it cannot be read. */
+    static @Nullable Long openFiles() {
         try (Stream<Path> files = Files.list(FILES)) {
-            return OptionalLong.of(files.count());
+            return files.count();
         } catch (IOException e) {
-            return OptionalLong.empty();
+            return null;
         }
     }
 
-    /** Returns the limit of open files and sockets; empty if there is none or it is unknown. */
-    static OptionalLong maxFiles() {
+    /** Returns the limit of open files and sockets; null if there is none or it is unknown. */
+    static @Nullable Long maxFiles() {
         try {
             for (String line : Files.readAllLines(LIMITS)) {
                 Matcher limit = OPEN_FILES.matcher(line);
                 if (limit.lookingAt()) {
-                    return OptionalLong.of(Long.parseLong(limit.group(1)));
+                    return Long.parseLong(limit.group(1));
                 }
             }
-            return OptionalLong.empty();
+            return null;
         } catch (IOException e) {
-            return OptionalLong.empty();
+            return null;
         }
+    }
+
+    static @Nullable Double cpuSeconds() {
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .map(time -> time.toMillis() / 1e3)
+                .orElse(null);
+    }
+
+    static @Nullable Double startSeconds() {
+        return ProcessHandle.current()
+                .info()
+                .startInstant()
+                .map(time -> time.toEpochMilli() / 1e3)
+                .orElse(null);
     }
 
     static long heapBytes() {

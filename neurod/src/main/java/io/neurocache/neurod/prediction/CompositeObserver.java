@@ -1,28 +1,10 @@
 package io.neurocache.neurod.prediction;
 
 import io.neurocache.edge.insight.CacheObserver;
-import java.net.InetAddress;
 
 /** Forwards every call to two observers. As thread-safe as they are. */
 public record CompositeObserver(CacheObserver first, CacheObserver second)
         implements CacheObserver {
-    @Override
-    public void responseSent(
-            InetAddress client,
-            String key,
-            ResponseKind how,
-            long bytes,
-            long ttlSeconds,
-            long waitedMicros) {
-        first.responseSent(client, key, how, bytes, ttlSeconds, waitedMicros);
-        second.responseSent(client, key, how, bytes, ttlSeconds, waitedMicros);
-    }
-
-    @Override
-    public void originFailed(String key) {
-        first.originFailed(key);
-        second.originFailed(key);
-    }
 
     @Override
     public void stored(String key, int id, FillInfo how) {

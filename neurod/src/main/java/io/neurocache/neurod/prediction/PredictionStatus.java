@@ -1,8 +1,8 @@
 package io.neurocache.neurod.prediction;
 
+import io.neurocache.base.Histogram;
 import io.neurocache.predict.pipeline.ModelStats;
 import io.neurocache.predict.pipeline.PredictionPipelineStats;
-import io.neurocache.predict.pipeline.StepTimes;
 
 /**
  * The status of prediction.
@@ -19,6 +19,6 @@ public record PredictionStatus(
         String model,
         String modelProblem,
         PredictionPipelineStats stats,
-        StepTimes steps,
+        Histogram steps,
         ModelStats gpt,
         long dropped) {}

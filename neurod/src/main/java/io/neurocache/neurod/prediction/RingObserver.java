@@ -1,8 +1,10 @@
 package io.neurocache.neurod.prediction;
 
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.predict.pipeline.EventRing;
-import io.neurocache.predict.record.AccessRecord;
+import io.neurocache.predict.record.AccessRecord.ResponseKind;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 
@@ -24,33 +26,32 @@ public final class RingObserver implements CacheObserver {
         return ring;
     }
 
-    @Override
-    public void responseSent(
-            InetAddress client,
-            String key,
-            ResponseKind how,
-            long bytes,
-            long ttlSeconds,
-            long waitedMicros) {
-        ring.responseSent(
-                hash(client),
-                System.currentTimeMillis(),
-                key,
-                switch (how) {
-                    case HIT -> AccessRecord.ResponseKind.HIT;
-                    case FETCHED -> AccessRecord.ResponseKind.FETCHED;
-                    case VALIDATED -> AccessRecord.ResponseKind.REVALIDATED;
-                    case PASSED -> AccessRecord.ResponseKind.NOT_STORED;
-                },
-                bytes,
-                Math.clamp(ttlSeconds, 0, Integer.MAX_VALUE),
-                (int) Math.min(waitedMicros, Integer.MAX_VALUE));
-    }
-
-    @Override
-    public void originFailed(String key) {
-        ring.responseSent(
-                0, System.currentTimeMillis(), key, AccessRecord.ResponseKind.FAILED, -1, -1, 0);
+    /** Passes on a GET that got content, or an error because of its origin. */
+    public void responseStarted(RequestRecord response) {
+        Outcome outcome = response.outcome();
+        if (response.isObjectServed()) {
+            ResponseKind kind =
+                    switch (outcome) {
+                        case HIT, STALE -> ResponseKind.HIT;
+                        case REVALIDATED -> ResponseKind.REVALIDATED;
+                        case PASS -> ResponseKind.NOT_STORED;
+                        default -> ResponseKind.FETCHED;
+                    };
+            long waitedMicros = kind == ResponseKind.HIT ? 0 : response.firstByteNanos() / 1_000;
+            ring.responseSent(
+                    hash(response.visitor().address()),
+                    System.currentTimeMillis(),
+                    response.key(),
+                    kind,
+                    response.objectBytes(),
+                    response.ttlSeconds(),
+                    Math.clamp(waitedMicros, 0, Integer.MAX_VALUE));
+        } else if (outcome == Outcome.ERROR
+                && !response.upstream().isEmpty()
+                && response.request().method().equals("GET")) {
+            ring.responseSent(
+                    0, System.currentTimeMillis(), response.key(), ResponseKind.FAILED, -1, -1, 0);
+        }
     }
 
     /** Identifies a client within this process. The access record uses a different hash. */

@@ -4,7 +4,8 @@
  *
  * <pre>{@code
  * RingObserver requests = new RingObserver();
- * Edge edge = Edge.open(..., new EdgeObservers(requests, evictions, responses));
+ * var observers = new EdgeObservers(requests, evictions, requests::responseStarted, log);
+ * Edge edge = Edge.open(..., observers);
  * PredictionService prediction =
  *         new PredictionService(mode, storage, edge, requests, cluster, listener);
  * prediction.close(); // before the edge

@@ -278,12 +278,7 @@ public final class TrainingScheduler implements AutoCloseable {
     /** Returns what has been done since the start. */
     public TrainingStatus status() {
         return new TrainingStatus(
-                every.isPositive() || runs.get() > 0,
-                isRunning,
-                runs.get(),
-                failed.get(),
-                refused.get(),
-                published.get());
+                isRunning, runs.get(), failed.get(), refused.get(), published.get());
     }
 
     /** Stops the scheduler and kills a running trainer. */

@@ -3,7 +3,6 @@ package io.neurocache.neurod.training;
 /**
  * The status of training on this node.
  *
- * @param isOn whether models are trained periodically, or one was trained
  * @param isRunning whether a trainer is running
  * @param runs trainers started
  * @param failed trainers that produced no model
@@ -11,7 +10,7 @@ package io.neurocache.neurod.training;
  * @param published models that were activated
  */
 public record TrainingStatus(
-        boolean isOn, boolean isRunning, long runs, long failed, long refused, long published) {
+        boolean isRunning, long runs, long failed, long refused, long published) {
     /** The status if training is disabled. */
-    public static final TrainingStatus OFF = new TrainingStatus(false, false, 0, 0, 0, 0);
+    public static final TrainingStatus OFF = new TrainingStatus(false, 0, 0, 0, 0);
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.EndedResponse;
@@ -69,8 +69,8 @@ class AccessLogTest {
                 new RequestHead(
                         "GET", "http", "a", "/", Fields.of("X-Forwarded-For", "198.51.100.7"));
         try (AccessLog log = open(Format.COMBINED)) {
-            log.responseEnded(EndedResponse.to(request, ResponseOutcome.TO_PEER));
-            log.responseEnded(EndedResponse.to(request, ResponseOutcome.MISS));
+            log.responseEnded(EndedResponse.to(request, Outcome.TO_PEER));
+            log.responseEnded(EndedResponse.to(request, Outcome.MISS));
         }
         assertEquals(
                 List.of("192.0.2.1"),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.neurocache.edge.exchange.ResponseOutcome;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlText;
@@ -49,7 +49,7 @@ class LineFormatProperties {
         EndedResponse response =
                 EndedResponse.to(
                         new RequestHead("GET", "http", "a", path, Fields.of("User-Agent", agent)),
-                        ResponseOutcome.MISS);
+                        Outcome.MISS);
         LineBuffer buffer = new LineBuffer();
         format.append(buffer, response, 0);
         return new String(buffer.toBytes(), StandardCharsets.US_ASCII);

@@ -49,6 +49,13 @@ final class RulesAddUpTest {
     }
 
     @Test
+    void theNameOfARouteHasOneSlashAfterItsHost() throws Exception {
+        Routes routes = site("cache: on", "{ path: '/api/**', ttl: 1h }");
+
+        assertEquals("example.com/api/**", route(routes, "/api/a").name());
+    }
+
+    @Test
     void eachKeyIsDecidedOnItsOwn() throws Exception {
         Routes routes =
                 site(

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
@@ -56,6 +56,12 @@ class CacheEventsTest {
         edge.close();
     }
 
+    private void serve(Outcome outcome, int count) {
+        for (int i = 0; i < count; i++) {
+            edge.traffic().responseEnded(EndedResponse.of(outcome, 200, null));
+        }
+    }
+
     private PredictionStatus prediction() {
         return TestEdge.prediction(isModelLive);
     }
@@ -65,16 +71,14 @@ class CacheEventsTest {
         events.publishRequests();
         assertEquals(List.of(), recorder.drainText());
 
-        EdgeCounters counters = edge.counters();
-        counters.hits.add(3);
-        counters.bytesFromCache.add(300);
-        edge.traffic().responseEnded(EndedResponse.to("/"));
+        serve(Outcome.HIT, 2);
+        serve(Outcome.STALE, 1);
         hits.add("<img src=x onerror=1>");
         hits.add("<img src=x onerror=1>");
         hits.add("b");
-        counters.misses.add(1);
-        counters.bytesFromOrigin.add(50);
-        counters.bytesFromPeers.add(7);
+        serve(Outcome.MISS, 1);
+        serve(Outcome.PEER, 1);
+        serve(Outcome.LOCAL, 1);
         misses.add("c");
         events.publishRequests();
 
@@ -82,15 +86,15 @@ class CacheEventsTest {
         EventRecorder.Event hit = both.getFirst();
         assertEquals(List.of("hit", "miss"), both.stream().map(EventRecorder.Event::type).toList());
         assertEquals(3L, hit.get("count"));
-        assertEquals(300L, hit.get("bytes"));
+        assertEquals(3 * 2326L, hit.get("bytes"));
         assertEquals(
                 List.of(
                         Map.of("key", "<img src=x onerror=1>", "count", 2L),
                         Map.of("key", "b", "count", 1L)),
                 hit.get("top"));
         assertEquals(2.0, (double) hit.get("p99_ms"), .25);
-        assertEquals(57L, both.getLast().get("bytes"));
-        assertEquals("null", both.getLast().get("p99_ms"));
+        assertEquals(2 * 2326L, both.getLast().get("bytes"));
+        assertEquals(2L, both.getLast().get("count"));
 
         events.publishRequests();
         assertEquals(List.of(), recorder.drainText());
@@ -101,7 +105,7 @@ class CacheEventsTest {
         for (int i = 0; i < 20; i++) {
             hits.add("k" + i);
         }
-        edge.counters().hits.add(20);
+        serve(Outcome.HIT, 20);
         events.publishRequests();
         assertTrue(recorder.drainOne().get("top") instanceof List<?> top && top.size() == 8);
     }

@@ -11,6 +11,7 @@ import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
@@ -130,7 +131,7 @@ class NodeEventsTest {
                                                                             2, 1, 7, true,
                                                                             false))))))));
             events.answered("a", true);
-            edge.counters().hits.add(1);
+            edge.traffic().responseEnded(EndedResponse.to("/"));
             Set<String> expected =
                     Set.of(
                             "snapshot",

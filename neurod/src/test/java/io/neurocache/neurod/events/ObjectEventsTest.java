@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.CacheObserver.FillInfo;
 import io.neurocache.predict.prefetch.PrefetchCache;
-import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,9 +159,7 @@ class ObjectEventsTest {
     }
 
     @Test
-    void doesNotPublishResponses() {
-        InetAddress client = InetAddress.getLoopbackAddress();
-        events.responseSent(client, "a", CacheObserver.ResponseKind.HIT, 1, 1, 0);
+    void doesNotPublishThatAPrefetchHasArrived() {
         events.prefetched("a", true);
         assertEquals(List.of(), recorder.drainText());
     }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events;
 
+import io.neurocache.base.Histogram;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
@@ -16,7 +17,6 @@ import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.nextkey.RankerStats;
 import io.neurocache.predict.pipeline.ModelStats;
 import io.neurocache.predict.pipeline.PredictionPipelineStats;
-import io.neurocache.predict.pipeline.StepTimes;
 import io.neurocache.predict.prefetch.PrefetchStats;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -54,6 +54,6 @@ final class TestEdge {
                 new PredictionPipelineStats(
                         RankerStats.NOTHING, prefetches, 0, 0, 0, 0, 0, 0, 0, 0, 0);
         ModelStats gpt = new ModelStats(isModelLive, 0, 0, 0, 0, 0, 0);
-        return new PredictionStatus("on", "abc", "", stats, new StepTimes(), gpt, 0);
+        return new PredictionStatus("on", "abc", "", stats, new Histogram(), gpt, 0);
     }
 }

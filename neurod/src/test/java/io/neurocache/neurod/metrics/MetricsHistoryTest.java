@@ -13,7 +13,6 @@ import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -77,24 +76,18 @@ class MetricsHistoryTest {
                 List.of(300L, 5L), first(read(history, period(START, START + 60, 60)), "nodes"));
     }
 
-    private static Metric.Value recent(MetricsHistory history, int index, long second) {
-        List<Metric> metrics = new ArrayList<>();
-        history.addRecent(metrics, second * 1_000);
-        return metrics.get(index).value();
-    }
-
     @Test
     void onlyTheLastMinutesCountAsRecent() {
         MetricsHistory history = open();
-        assertEquals(new Metric.Unknown(), recent(history, 1, START), "no requests");
+        assertEquals(Double.NaN, history.recent(START * 1_000).hitRatio(), "no requests");
         run(history, START, 100, 5);
         now[3] += 500; // fetched from the origin
         run(history, START + 100, 10, 5);
         double perSecond = (110 * 5 + 500 - 5) / 110.0;
-        assertEquals(new Metric.Real(perSecond), recent(history, 0, START + 109));
-        assertEquals(new Metric.Real(545 / 1045.0), recent(history, 1, START + 109));
-        assertEquals(new Metric.Real(50 / 550.0), recent(history, 1, START + 400), "later");
-        assertEquals(new Metric.Unknown(), recent(history, 1, START + 1_000));
+        assertEquals(perSecond, history.recent((START + 109) * 1_000).requestsPerSecond());
+        assertEquals(545 / 1045.0, history.recent((START + 109) * 1_000).hitRatio());
+        assertEquals(50 / 550.0, history.recent((START + 400) * 1_000).hitRatio(), "later");
+        assertEquals(Double.NaN, history.recent((START + 1_000) * 1_000).hitRatio());
     }
 
     @Test

@@ -74,14 +74,14 @@ class BadClientIT {
     }
 
     private static void stopReading(String path) throws Exception {
-        long before = node.metric("rss_anon_bytes");
+        long before = node.metric("memory_anonymous_bytes");
         try (RawConnection client = new RawConnection(node.address(), SMALL_BUFFER)) {
             client.send("GET " + path + " HTTP/1.1", "Host: 127.0.0.1:" + node.port(), "");
             String head = client.readHead();
             assertTrue(head.startsWith("HTTP/1.1 200"), head);
             client.read(1000);
             assertArrayEquals(BIG, node.get(path).body(), "another client");
-            long growth = node.metric("rss_anon_bytes") - before;
+            long growth = node.metric("memory_anonymous_bytes") - before;
             System.out.printf(
                     "%s: a reader of 20 MB stopped: RssAnon %+d KB%n", path, growth >> 10);
             byte[] rest = client.read(BIG.length - 1000);
@@ -92,7 +92,7 @@ class BadClientIT {
 
     @Test
     void stalledReadersOfOneMissShareItsBytes() throws Exception {
-        long before = node.metric("rss_anon_bytes");
+        long before = node.metric("memory_anonymous_bytes");
         List<RawConnection> readers = new ArrayList<>();
         try {
             for (int i = 0; i < READERS; i++) {
@@ -104,7 +104,7 @@ class BadClientIT {
                 reader.readHead();
             }
             assertArrayEquals(BIG, node.get("/rush").body());
-            long growth = node.metric("rss_anon_bytes") - before;
+            long growth = node.metric("memory_anonymous_bytes") - before;
             System.out.printf("%d readers stopped: RssAnon %+d KB%n", READERS, growth >> 10);
             assertTrue(growth < 2L * BIG.length, "each reader has its own copy");
         } finally {

@@ -76,7 +76,7 @@ final class Churn {
 
     private void run() throws Exception {
         long start = System.nanoTime();
-        long anonymousAtStart = node.metric("rss_anon_bytes");
+        long anonymousAtStart = node.metric("memory_anonymous_bytes");
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Boolean>> running = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
@@ -86,7 +86,7 @@ final class Churn {
                 assertTrue(one.get());
             }
         }
-        long anonymousAtEnd = node.metric("rss_anon_bytes");
+        long anonymousAtEnd = node.metric("memory_anonymous_bytes");
         System.out.printf(
                 "churn: %d objects, %d MB in %.1f s; %d evictions, %d not stored; RssAnon at the"
                         + " start %.1f, in the middle %.1f, at the end %.1f MB; RSS %.1f MB%n",
@@ -98,7 +98,7 @@ final class Churn {
                 megabytes(anonymousAtStart),
                 megabytes(anonymousAtHalf.get()),
                 megabytes(anonymousAtEnd),
-                megabytes(node.metric("rss_bytes")));
+                megabytes(node.metric("resident_memory_bytes")));
         assertTrue(node.metric("evictions") > 0);
         assertEquals(0, node.metric("corrupted"));
         assertTrue(anonymousAtEnd - anonymousAtHalf.get() < MAX_GROWTH_BYTES, "memory leak");
@@ -119,7 +119,7 @@ final class Churn {
             boolean crossedHalf =
                     after >= totalBytes / 2 && after - response.body().length < totalBytes / 2;
             if (crossedHalf) {
-                anonymousAtHalf.set(node.metric("rss_anon_bytes"));
+                anonymousAtHalf.set(node.metric("memory_anonymous_bytes"));
             }
         }
         return true;

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.neurocache.edge.config.OriginAddress;
@@ -15,7 +12,6 @@ import io.neurocache.raft.testing.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,35 +110,5 @@ class DocumentationIT {
             normalized.add(VARYING.matcher(line.strip()).replaceAll("$1N"));
         }
         return normalized;
-    }
-
-    @Test
-    void everyMetricIsDocumented() throws Exception {
-        String manual = Files.readString(DOCS.resolve("reference/metrics.md"));
-        List<String> missing = new ArrayList<>();
-        for (String name : metrics(node.get("/metrics.json").body())) {
-            if (!manual.contains("`" + name + "`")) {
-                missing.add(name);
-            }
-        }
-        assertEquals(List.of(), missing);
-    }
-
-    /** Returns the names in all sections; what lies deeper are the parts of one metric. */
-    private static List<String> metrics(byte[] json) throws IOException {
-        List<String> names = new ArrayList<>();
-        int depth = 0;
-        try (JsonParser parser = new JsonFactory().createParser(json)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.START_OBJECT) {
-                    depth++;
-                } else if (token == JsonToken.END_OBJECT) {
-                    depth--;
-                } else if (token == JsonToken.FIELD_NAME && depth == 2) {
-                    names.add(parser.currentName());
-                }
-            }
-        }
-        return names;
     }
 }

@@ -77,11 +77,11 @@ class FullSlabSlowIT {
     }
 
     private static void assertMemory(NeurodProcess node, long objects) throws Exception {
-        long anonymous = node.metric("rss_anon_bytes");
+        long anonymous = node.metric("memory_anonymous_bytes");
         System.out.printf(
                 "%,d objects: %d MB of heap, %d MB of the eviction policy, %d MB anonymous%n",
                 objects,
-                node.metric("heap_bytes") >> 20,
+                node.metric("memory_heap_bytes") >> 20,
                 node.metric("eviction_bytes") >> 20,
                 anonymous >> 20);
         assertTrue(anonymous < MAX_BASE_BYTES + MAX_BYTES_PER_OBJECT * objects);

@@ -21,7 +21,7 @@ final class IdleConnections {
         try (NeurodProcess node =
                 NeurodProcess.start(folder, "--slab-size", "16m", "--limit", "idle-timeout=10m")) {
             node.get("/health");
-            long before = node.metric("rss_anon_bytes");
+            long before = node.metric("memory_anonymous_bytes");
             List<RawConnection> open = new ArrayList<>();
             try {
                 for (int i = 0; i < count; i++) {
@@ -33,7 +33,7 @@ final class IdleConnections {
                 assertTrue(node.metric("connections") >= count);
                 assertEquals(201, node.put("/cache/k", new byte[100_000]).statusCode());
                 assertEquals(100_000, node.get("/cache/k").body().length);
-                long during = node.metric("rss_anon_bytes");
+                long during = node.metric("memory_anonymous_bytes");
                 close(open);
                 node.await(() -> connections(node) < 10, "the connections are closed");
                 System.out.printf(
@@ -42,7 +42,7 @@ final class IdleConnections {
                         count,
                         before / 1e6,
                         during / 1e6,
-                        node.metric("rss_anon_bytes") / 1e6,
+                        node.metric("memory_anonymous_bytes") / 1e6,
                         (during - before) / count);
                 assertTrue(
                         during - before < MAX_BYTES_EACH * count, "too much memory per connection");

@@ -169,7 +169,7 @@ class MetricsIT {
     void eachRequestHasOneOutcomeInJson() throws Exception {
         Map<String, Object> metrics = metrics(node);
         Map<String, Object> outcomes = JsonReader.child(metrics, "outcomes");
-        assertEquals(Set.of("hit", "peer", "stale", "origin", "error"), outcomes.keySet());
+        assertEquals(Set.of("hit", "peer", "stale", "origin", "error", "local"), outcomes.keySet());
         assertTrue(JsonReader.number(outcomes, "hit", 0) >= ROUTES, outcomes::toString);
         assertTrue(JsonReader.number(outcomes, "error", 0) >= ROUTES, outcomes::toString);
         long reasons =

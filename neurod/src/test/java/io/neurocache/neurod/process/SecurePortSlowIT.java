@@ -49,7 +49,9 @@ class SecurePortSlowIT {
         assertServes(known.read());
         assertUnauthorized(PortSecurity.NONE);
         NeurodProcess leader = nodes.get((int) nodes.getFirst().metric("leader") - 1);
-        leader.await(() -> metrics(leader).matches("(?s).*\"rtt_ms\":[0-9.]+.*"), "round trips");
+        leader.await(
+                () -> metrics(leader).matches("(?s).*\"peer_rtt_seconds\":\\{\"[0-9]\":[0-9.]+.*"),
+                "round trips");
         assertTrue(leader.log().contains("without TLS"), leader::log);
     }
 

@@ -190,7 +190,7 @@ class WireSlowIT {
                 node.put("/cache/k" + i, BODY);
                 node.get("/cache/k" + i);
             }
-            long before = node.metric("rss_anon_bytes");
+            long before = node.metric("memory_anonymous_bytes");
             List<Socket> silent = new ArrayList<>();
             try (WireReader reader = new WireReader(node.address(), "")) {
                 for (int i = 0; i < SILENT_READERS; i++) {
@@ -207,7 +207,7 @@ class WireSlowIT {
                     node.get("/cache/k" + i % 400);
                 }
                 reader.until(event -> event.type().equals("hit"));
-                long grown = node.metric("rss_anon_bytes") - before;
+                long grown = node.metric("memory_anonymous_bytes") - before;
                 System.out.println(
                         SILENT_READERS + " silent readers: RssAnon " + grown / 1024 + " KB");
                 assertTrue(grown < SILENT_READERS * MAX_ANON_BYTES, "grown by " + grown);

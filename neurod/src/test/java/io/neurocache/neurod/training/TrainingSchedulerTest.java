@@ -75,7 +75,7 @@ class TrainingSchedulerTest {
         trainingScheduler.trainIfDue();
         assertEquals(1, host.published.size());
         assertArrayEquals("model".getBytes(UTF_8), host.published.getFirst());
-        assertEquals(new TrainingStatus(true, false, 1, 0, 0, 1), trainingScheduler.status());
+        assertEquals(new TrainingStatus(false, 1, 0, 0, 1), trainingScheduler.status());
         assertTrue(isCandidateDeleted());
     }
 
@@ -131,7 +131,7 @@ class TrainingSchedulerTest {
                 scheduler(trained(WORTHWHILE.replace("true", "false")));
         trainingScheduler.trainIfDue();
         assertEquals(List.of(), host.published);
-        assertEquals(new TrainingStatus(true, false, 1, 0, 1, 0), trainingScheduler.status());
+        assertEquals(new TrainingStatus(false, 1, 0, 1, 0), trainingScheduler.status());
         assertTrue(isCandidateDeleted());
     }
 
@@ -152,10 +152,7 @@ class TrainingSchedulerTest {
         for (String script : scripts) {
             TrainingScheduler trainingScheduler = scheduler(script);
             trainingScheduler.trainIfDue();
-            assertEquals(
-                    new TrainingStatus(true, false, 1, 1, 0, 0),
-                    trainingScheduler.status(),
-                    script);
+            assertEquals(new TrainingStatus(false, 1, 1, 0, 0), trainingScheduler.status(), script);
             assertTrue(isCandidateDeleted(), script);
             assertTrue(trainingScheduler.hasFailed(), script);
         }
@@ -231,7 +228,7 @@ class TrainingSchedulerTest {
         assertEquals(1, trainingScheduler.status().runs(), "nothing new");
         host.responses += TrainingScheduler.MIN_RESPONSES;
         trainingScheduler.trainIfDue();
-        assertEquals(new TrainingStatus(true, false, 2, 0, 0, 0), trainingScheduler.status());
+        assertEquals(new TrainingStatus(false, 2, 0, 0, 0), trainingScheduler.status());
     }
 
     @Test
@@ -239,7 +236,7 @@ class TrainingSchedulerTest {
         host.isBroken = true;
         TrainingScheduler trainingScheduler = scheduler(trained(WORTHWHILE));
         trainingScheduler.trainIfDue();
-        assertEquals(new TrainingStatus(true, false, 1, 1, 0, 0), trainingScheduler.status());
+        assertEquals(new TrainingStatus(false, 1, 1, 0, 0), trainingScheduler.status());
     }
 
     private static final class FakeHost implements TrainingScheduler.Host {

@@ -1,5 +1,6 @@
 package io.neurocache.predict.pipeline;
 
+import io.neurocache.base.Histogram;
 import io.neurocache.predict.links.Link;
 import io.neurocache.predict.links.LinkParser;
 import io.neurocache.predict.links.LinkReader;
@@ -59,7 +60,7 @@ public final class PredictionPipeline implements Events {
     private final Pseudonyms pseudonyms = new Pseudonyms(new SecureRandom());
     private final CacheAccess cacheAccess;
     private final Sampling sampling;
-    private final StepTimes steps = new StepTimes();
+    private final Histogram steps = new Histogram();
     private final LongSupplier nanoClock;
     private volatile PrefetchConfig prefetches;
 
@@ -152,7 +153,7 @@ public final class PredictionPipeline implements Events {
         prefetchPlanner.decide(learning.rank(client));
         refresh(key, object, how, secondsFresh);
         long end = nanoClock.getAsLong();
-        steps.add(end - start);
+        steps.record(end - start);
         sampling.took(end - start, end);
     }
 
@@ -310,7 +311,7 @@ public final class PredictionPipeline implements Events {
     }
 
     /** Returns how long the processing of a response took, without recording. */
-    public StepTimes steps() {
+    public Histogram steps() {
         return steps;
     }
 

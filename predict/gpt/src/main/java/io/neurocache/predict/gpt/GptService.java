@@ -1,6 +1,7 @@
 package io.neurocache.predict.gpt;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Histogram;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.nextkey.CandidateSource;
@@ -8,7 +9,6 @@ import io.neurocache.predict.nextkey.ResourceKind;
 import io.neurocache.predict.onnx.OrtLibrary;
 import io.neurocache.predict.pipeline.BackgroundModel;
 import io.neurocache.predict.pipeline.ModelStats;
-import io.neurocache.predict.pipeline.StepTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class GptService implements BackgroundModel {
     private final Map<Long, GptPrediction> predictions = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable GptModel> live = new AtomicReference<>();
     private final GptEngine engine;
-    private final StepTimes times = new StepTimes();
+    private final Histogram times = new Histogram();
     private final AtomicLong predicted = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final AtomicLong installed = new AtomicLong();
@@ -136,8 +136,8 @@ public final class GptService implements BackgroundModel {
                 dropped.get(),
                 installed.get(),
                 failed.get(),
-                Math.round(times.micros(.5)),
-                Math.round(times.micros(.99)));
+                Math.round(times.quantileMillis(.5) * 1_000),
+                Math.round(times.quantileMillis(.99) * 1_000));
     }
 
     private void work() {
@@ -195,7 +195,7 @@ public final class GptService implements BackgroundModel {
     }
 
     private void checkSpeed(long nanos, int requests) throws ModelException {
-        times.add(nanos);
+        times.record(nanos);
         checkedNanos += nanos;
         checkedRequests += requests;
         if (checkedRequests >= REQUESTS_PER_CHECK) {

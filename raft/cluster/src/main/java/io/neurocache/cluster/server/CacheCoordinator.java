@@ -34,6 +34,8 @@ final class CacheCoordinator {
     private final @Nullable LeaseRenewer leaseRenewer;
     private final LeaderRequests leaderRequests;
     private long reportedEdgesVersion;
+    private long lastPurgeIndex;
+    private volatile int unconfirmedNodes;
 
     /**
      * Creates a coordinator.
@@ -156,6 +158,7 @@ final class CacheCoordinator {
             @Nullable PendingRequest pendingRequest,
             long nowNanos) {
         EdgeRequest.Purge purge = purged.purge();
+        lastPurgeIndex = Math.max(lastPurgeIndex, purged.index());
         boolean isRepeated = purged.index() < entry.index();
         boolean isFound = isRepeated;
         if (!isRepeated && cache != null && leaseRenewer != null) {
@@ -242,6 +245,12 @@ final class CacheCoordinator {
         }
         pendingPurges.complete(nowNanos);
         leaderRequests.tick(nowNanos);
+        unconfirmedNodes = isLeading() ? leases.pending(lastPurgeIndex, nowNanos).size() : 0;
+    }
+
+    /** Returns how many nodes had not confirmed the last purge at the last tick. Any thread. */
+    int unconfirmedNodes() {
+        return unconfirmedNodes;
     }
 
     void close() {

@@ -13,6 +13,7 @@ import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.Environment;
+import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.raft.server.RaftServer;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
@@ -220,9 +221,19 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         return Duration.ofNanos(handler().driver().electionTimeoutNanos());
     }
 
-    /** Returns statistics of client requests. */
-    public KvStatistics statistics() {
-        return handler().metrics().statistics(raft.internalErrors(), raft.ignoredMessages());
+    /** Returns the counters of the Raft server. */
+    public RaftCounters counters() {
+        return raft.counters();
+    }
+
+    /** Returns the numbers of client requests. Redirects to the leader are not counted. */
+    public RequestMetrics requests() {
+        return handler().metrics();
+    }
+
+    /** Returns, on the leader, how many nodes may still serve what a purge has covered; else 0. */
+    public int unconfirmedNodes() {
+        return handler().caches().unconfirmedNodes();
     }
 
     /** Returns the address that the server listens on. */

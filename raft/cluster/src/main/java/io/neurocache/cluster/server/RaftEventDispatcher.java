@@ -62,7 +62,6 @@ final class RaftEventDispatcher implements RaftListener {
     public void ticked(long nowNanos) {
         caches.tick(nowNanos, handler::propose);
         handler.status().refresh();
-        handler.metrics().tick(nowNanos);
     }
 
     @Override

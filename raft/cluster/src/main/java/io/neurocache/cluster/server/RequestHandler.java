@@ -68,7 +68,7 @@ final class RequestHandler implements ReplicatedState.Listener {
         this.state = state;
         this.timeoutNanos = config.requestTimeout().toNanos();
         this.maxRequests = config.maxRequests();
-        this.metrics = new RequestMetrics(driver.nanoTime());
+        this.metrics = new RequestMetrics();
         this.status = new Status(config, driver, state);
         this.caches =
                 new CacheCoordinator(
@@ -137,8 +137,7 @@ final class RequestHandler implements ReplicatedState.Listener {
         if (!(reply instanceof Reply.NotLeader)) {
 
             metrics.record(
-                    RequestMetrics.Op.of(pendingRequest.request()),
-                    driver.nanoTime() - pendingRequest.receivedNanos());
+                    pendingRequest.request(), driver.nanoTime() - pendingRequest.receivedNanos());
         }
     }
 

@@ -32,7 +32,7 @@ class ContradictingPeersIT {
                     () -> {
                         lead(second, 2);
                         lead(third, 3);
-                        return servers.running(1).statistics().ignoredMessages() > 0;
+                        return servers.running(1).counters().ignoredMessages.sum() > 0;
                     },
                     servers::states);
             assertInstanceOf(Reply.Status.class, client.call(new ServerRequest.Status(1)));

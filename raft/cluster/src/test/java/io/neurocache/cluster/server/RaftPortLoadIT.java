@@ -137,7 +137,7 @@ class RaftPortLoadIT {
     }
 
     private long gets() {
-        return servers.running(1).statistics().gets();
+        return servers.running(1).requests().operations().getOrDefault("get", 0L);
     }
 
     @Test

@@ -31,7 +31,7 @@ class RandomRequestsSlowIT {
     @TempDir Path directory;
 
     private static void assertNoInternalErrors(Servers servers, int id) {
-        assertEquals(0, servers.running(id).statistics().internalErrors(), "internal errors");
+        assertEquals(0, servers.running(id).counters().internalErrors.sum(), "internal errors");
     }
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.Environment;
 import io.neurocache.raft.server.MemberAddress;
+import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.raft.server.RaftServerConfig;
 import io.neurocache.raft.store.Disk;
 import io.neurocache.raft.store.StorageConfig;
@@ -196,8 +197,8 @@ public final class SimulatedServer {
     }
 
     /** Returns statistics, among them the number of internal errors. */
-    public KvStatistics statistics() {
-        return server.statistics();
+    public RaftCounters counters() {
+        return server.counters();
     }
 
     /** Sends a request of this server's edge to the leader. */

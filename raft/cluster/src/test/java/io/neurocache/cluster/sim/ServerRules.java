@@ -1,10 +1,10 @@
 package io.neurocache.cluster.sim;
 
-import io.neurocache.cluster.server.KvStatistics;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.server.RaftCounters;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -105,11 +105,11 @@ final class ServerRules {
 
     /** Checks what a server counts, now and then and before it ends. */
     void checkStatistics(int id, SimulatedServer server) {
-        KvStatistics statistics = server.statistics();
-        if (statistics.internalErrors() > 0) {
+        RaftCounters counters = server.counters();
+        if (counters.internalErrors.sum() > 0) {
             world.violated("NoInternalError", "n" + id + " failed to serve a request");
         }
-        if (statistics.ignoredMessages() > 0) {
+        if (counters.ignoredMessages.sum() > 0) {
             world.violated("NoInvalidMessage", "n" + id + " ignored the message of a server");
         }
     }

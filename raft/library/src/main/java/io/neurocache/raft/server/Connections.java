@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +28,7 @@ final class Connections {
     private final RaftServerConfig config;
     private final LongSupplier nanoClock;
     private final Peers peers;
+    private final RaftCounters counters = new RaftCounters();
     private final Set<PortConnection> open = new LinkedHashSet<>();
     private final Map<Integer, PortConnection> servers = new HashMap<>();
     private List<PortConnection> unflushed = new ArrayList<>();
@@ -36,8 +36,6 @@ final class Connections {
     private long lastWarningNanos;
     private long lastErrorNanos;
     private long rejected;
-    private final AtomicLong internalErrors = new AtomicLong();
-    private final AtomicLong ignoredMessages = new AtomicLong();
 
     Connections(RaftServerConfig config, LongSupplier nanoClock, Peers peers) {
         this.config = config;
@@ -103,16 +101,20 @@ final class Connections {
     /** Counts and logs an internal error that affects a single request or connection. */
     void internalError(Throwable cause) {
         long now = nanoClock.getAsLong();
-        long errors = internalErrors.incrementAndGet();
+        counters.internalErrors.increment();
         if (now - lastErrorNanos >= WARNING_INTERVAL_NANOS) {
-            log.error("n{} failed to serve a request ({} so far)", config.id(), errors, cause);
+            log.error(
+                    "n{} failed to serve a request ({} so far)",
+                    config.id(),
+                    counters.internalErrors,
+                    cause);
             lastErrorNanos = now;
         }
     }
 
     /** Counts and logs an invalid message of a peer that the core ignored. */
     void ignored(Message message, String reason) {
-        long count = ignoredMessages.incrementAndGet();
+        counters.ignoredMessages.increment();
         if (mayWarn()) {
             log.warn(
                     "n{} ignored an invalid {} from n{}: {} ({} so far)",
@@ -120,18 +122,12 @@ final class Connections {
                     message.getClass().getSimpleName(),
                     message.from(),
                     reason,
-                    count);
+                    counters.ignoredMessages);
         }
     }
 
-    /** Returns the number of internal errors so far. Safe from any thread. */
-    long internalErrors() {
-        return internalErrors.get();
-    }
-
-    /** Returns the number of ignored messages so far. Safe from any thread. */
-    long ignoredMessages() {
-        return ignoredMessages.get();
+    RaftCounters counters() {
+        return counters;
     }
 
     /** Logs that another server has rejected this one. */

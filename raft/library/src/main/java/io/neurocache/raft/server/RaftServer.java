@@ -286,14 +286,9 @@ public final class RaftServer implements AutoCloseable {
         }
     }
 
-    /** Returns the number of internal errors while serving requests, since the start. */
-    public long internalErrors() {
-        return driver().connections().internalErrors();
-    }
-
-    /** Returns the number of messages that were ignored because no correct server sends them. */
-    public long ignoredMessages() {
-        return driver().connections().ignoredMessages();
+    /** Returns the counters of this server. */
+    public RaftCounters counters() {
+        return driver().connections().counters();
     }
 
     /** Returns the address that the server listens on. */

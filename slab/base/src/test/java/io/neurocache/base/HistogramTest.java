@@ -1,5 +1,6 @@
-package io.neurocache.edge.insight;
+package io.neurocache.base;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,11 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LatenciesTest {
-    private final Latencies latencies = new Latencies();
+class HistogramTest {
+    private final Histogram latencies = new Histogram();
 
     private double quantile(double share) {
-        return latencies.snapshot().quantile(share);
+        return latencies.copy().quantileMillis(share);
     }
 
     @Test
@@ -61,41 +62,38 @@ class LatenciesTest {
     @Test
     void aDifferenceHasOnlyWhatWasRecordedInBetween() {
         latencies.record(1_000_000_000);
-        Latencies.Snapshot earlier = latencies.snapshot();
-        assertTrue(Double.isNaN(latencies.snapshot().since(earlier).quantile(.5)));
+        Histogram earlier = latencies.copy();
+        assertTrue(Double.isNaN(latencies.copy().since(earlier).quantileMillis(.5)));
         latencies.record(1_000_000);
-        Latencies.Snapshot later = latencies.snapshot().since(earlier);
-        assertEquals(1, later.quantile(.99), 1.0 / 8);
+        Histogram later = latencies.copy().since(earlier);
+        assertEquals(1, later.quantileMillis(.99), 1.0 / 8);
         assertEquals(1_000_000, later.totalNanos());
     }
 
     @Test
     void aLatencyOfExactlyALimitIsWithinIt() {
-        for (int limit = 0; limit < Latencies.LIMITS; limit++) {
-            long nanos = Math.round(Latencies.limitSeconds(limit) * 1e9);
-            Latencies exact = new Latencies();
+        for (int limit = 0; limit < Histogram.LIMITS; limit++) {
+            long nanos = Math.round(Histogram.limitSeconds(limit) * 1e9);
+            Histogram exact = new Histogram();
             exact.record(nanos);
             exact.record(nanos + 1);
-            assertEquals(1, exact.snapshot().cumulative()[limit], "limit " + limit);
-            assertEquals(2, exact.snapshot().cumulative()[limit + 1], "limit " + limit);
-            assertEquals(limit, Latencies.limitFor(nanos));
-            assertEquals(limit + 1, Latencies.limitFor(nanos + 1));
+            assertEquals(1, exact.copy().cumulative()[limit], "limit " + limit);
+            assertEquals(2, exact.copy().cumulative()[limit + 1], "limit " + limit);
         }
-        assertEquals(.000256, Latencies.limitSeconds(0));
-        assertEquals(8.388608, Latencies.limitSeconds(Latencies.LIMITS - 1));
+        assertEquals(.000256, Histogram.limitSeconds(0));
+        assertEquals(8.388608, Histogram.limitSeconds(Histogram.LIMITS - 1));
     }
 
-    @Test
-    void aWindowForgetsWhatIsOlderThanAMinute() {
-        LatencyWindow window = new LatencyWindow();
-        window.advance(0, latencies.snapshot());
-        latencies.record(1_000_000_000);
-        for (int second = 1; second < 60; second++) {
-            window.advance(second * 1_000_000_000L, latencies.snapshot());
-            assertEquals(1, window.recent(latencies.snapshot()).count(), "second " + second);
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7})
+    void theNumberOfBucketsDecidesTheErrorButNotTheLimits(int stepBits) {
+        Histogram other = new Histogram(stepBits);
+        for (long millis = 1; millis <= 10_000; millis++) {
+            other.record(millis * 1_000_000);
+            latencies.record(millis * 1_000_000);
         }
-        latencies.record(1_000_000);
-        window.advance(60_000_000_000L, latencies.snapshot());
-        assertEquals(1, window.recent(latencies.snapshot()).count());
+
+        assertEquals(9_900, other.quantileMillis(.99), 9_900.0 / (1 << stepBits));
+        assertArrayEquals(latencies.cumulative(), other.cumulative());
     }
 }

@@ -7,10 +7,11 @@ import io.neurocache.edge.insight.MissReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response that has ended, completely or not. Valid only while a {@link ResponseListener} is
- * called with it.
+ * All that is reported of a request. The access log, the metrics, the events, {@code explain} and
+ * prediction read nothing else, so they agree. The exchange itself implements it, so that a hit
+ * allocates nothing for it. Valid only while a {@link ResponseListener} is called with it.
  */
-public interface FinishedResponse {
+public interface RequestRecord {
     /** Returns the request. If it violates HTTP, its method and target may be empty. */
     RequestHead request();
 
@@ -35,8 +36,22 @@ public interface FinishedResponse {
     /** Returns whether the whole response was passed to the transport. */
     boolean isComplete();
 
+    /** Returns what produced the response, whatever its status. Listeners use {@link #outcome}. */
+    Outcome source();
+
     /** Returns how the request was served. */
-    ResponseOutcome outcome();
+    default Outcome outcome() {
+        return status() >= 500 && source().isOfVisitor() ? Outcome.ERROR : source();
+    }
+
+    /** Returns whether a visitor's GET got content: what prediction learns from. */
+    default boolean isObjectServed() {
+        Outcome source = source();
+        return status() < 400
+                && source.isOfVisitor()
+                && source != Outcome.LOCAL
+                && request().method().equals("GET");
+    }
 
     /** Returns why the cache could not serve the request; null if it did or was not asked. */
     @Nullable MissReason missReason();
@@ -46,4 +61,19 @@ public interface FinishedResponse {
 
     /** Returns the upstream that was asked last, as {@code host:port}; empty for none. */
     String upstream();
+
+    /** Returns the cache key; empty if the request is not for content. */
+    default String key() {
+        return "";
+    }
+
+    /** Returns the size of the whole stored body, even if only a part is sent; -1 if unknown. */
+    default long objectBytes() {
+        return -1;
+    }
+
+    /** Returns for how long the response stays fresh; 0 if it is stale or not stored. */
+    default int ttlSeconds() {
+        return 0;
+    }
 }
