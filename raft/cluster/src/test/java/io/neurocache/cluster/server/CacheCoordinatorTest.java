@@ -1,6 +1,7 @@
 package io.neurocache.cluster.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.protocol.EdgeIdentity;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
+import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
@@ -44,7 +46,7 @@ class CacheCoordinatorTest {
     private final TestCluster cluster = new TestCluster(plan(), _ -> new Nodes(), null);
 
     /** Three voters and a spare server, without failures. */
-    static LifePlan plan() {
+    private static LifePlan plan() {
         LifePlan any = LifePlan.ofThree(1);
         return new LifePlan(
                 1,
@@ -162,6 +164,19 @@ class CacheCoordinatorTest {
         coordinator.applied(kv);
 
         assertEquals(List.of(), cache.edges);
+    }
+
+    @Test
+    void aLeaderGrantsNoLeaseAfterItHasProposedItsEnd() {
+        LeaseTable table = new LeaseTable();
+        table.update(List.of(new LeaseHolder(5, 2, 1, 7)), 0);
+        LeaseRequest.Renew request = new LeaseRequest.Renew(1, 2, 5, 5, List.of());
+        assertTrue(table.renew(request, 5, 0));
+        List<LeaseRequest.Register> proposed = new ArrayList<>();
+        table.countDown(3_000_000, proposed::add);
+
+        assertEquals(List.of(new LeaseRequest.Register(0, 2, 5, 0, 5)), proposed);
+        assertFalse(table.renew(request, 5, 3_000_001));
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -160,8 +161,8 @@ public final class SimulatedServer {
     }
 
     /** Returns the lease; see {@link ClusterServer#returnLease}. */
-    public void returnLease() {
-        var _ = server.returnLease();
+    public CompletableFuture<Void> returnLease() {
+        return server.returnLease();
     }
 
     /** Stops the server cleanly, as SIGTERM does. */

@@ -26,9 +26,17 @@ final class LeaseHolders implements Edges {
     private boolean isConfigured = true;
     private final Map<Integer, Holder> holders = new HashMap<>();
 
+    /** By host: the time after a lease, if a test has chosen it. */
+    private final Map<Integer, Long> chosenStaleNanos = new HashMap<>();
+
     LeaseHolders(ServerLife life) {
         this.life = life;
         this.random = SimRandom.of(life.plan().seed(), STREAM);
+    }
+
+    /** Sets for how long an edge wants to serve after its lease. */
+    void setStale(int id, Duration time) {
+        chosenStaleNanos.put(id, time.toNanos());
     }
 
     /** Sets whether the edges have put the configuration in force. */
@@ -112,7 +120,7 @@ final class LeaseHolders implements Edges {
             if (!isCalm && random.chance(50)) {
                 staleNanos = anyStaleNanos();
             }
-            return staleNanos;
+            return chosenStaleNanos.getOrDefault(id, staleNanos);
         }
 
         @Override

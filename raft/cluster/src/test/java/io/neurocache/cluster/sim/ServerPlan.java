@@ -121,15 +121,19 @@ record ServerPlan(
      * Returns a plan for three voters with the limits of production, to which a test adds faults.
      */
     static ServerPlan calm(long seed) {
+        return calm(seed, 0, 5);
+    }
+
+    static ServerPlan calm(long seed, int spares, int skewPermille) {
         return new ServerPlan(
                 seed,
                 3,
                 false,
-                0,
+                spares,
                 true,
                 SimulatedServer.productionLimits(),
                 1 << 20,
-                5,
+                skewPermille,
                 200,
                 0,
                 1_000,

@@ -381,7 +381,9 @@ public final class SimHost implements ClusterListener {
     void restartGracefully() {
         SimulatedServer of = server;
         if (of != null) {
-            run(of::returnLease);
+            run(() -> {
+                var _ = of.returnLease();
+            });
             world.after(
                     random.between(1, 300) * World.MILLI,
                     () -> {

@@ -1,29 +1,36 @@
-package io.neurocache.cluster.server;
+package io.neurocache.cluster.sim;
 
-import static io.neurocache.cluster.server.LeasedCluster.nodes;
+import static io.neurocache.cluster.sim.LeasedCluster.GUEST;
+import static io.neurocache.cluster.sim.LeasedCluster.nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.wire.ErrorCode;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Which nodes serve, and whom a purge waits for. A lease is 10 s, and the time after it 200 s. */
+@ExtendWith(QuietLogs.class)
 class LeaseTest {
-    private static final int GUEST = 4;
 
-    private final LeasedCluster cluster = new LeasedCluster();
+    @AutoClose private final LeasedCluster cluster;
+
+    LeaseTest(@TempDir Path directory) {
+        cluster = new LeasedCluster(directory);
+    }
 
     private int cutOffFollower() {
         int away = cluster.follower();
-        cluster.raft.partition(away);
+        cluster.partition(away);
         return away;
     }
 
@@ -82,7 +89,7 @@ class LeaseTest {
         int away = cutOffFollower();
         cluster.run(30);
         Reply.Purged purge = cluster.purge();
-        cluster.raft.heal();
+        cluster.heal();
         cluster.until(() -> cluster.isLeased(away));
 
         assertTrue(cluster.applied(away) >= purge.index());
@@ -106,8 +113,8 @@ class LeaseTest {
         int old = cluster.leader();
         cluster.setStale(old, Duration.ZERO);
         cluster.run(15);
-        cluster.raft.partition(old);
-        cluster.until(() -> cluster.raft.leader() != old && cluster.raft.leader() != 0);
+        cluster.partition(old);
+        cluster.until(() -> cluster.leader() != old);
         Reply.Purged purge = cluster.purge();
 
         assertEquals(List.of(old), nodes(purge));
@@ -121,12 +128,12 @@ class LeaseTest {
         Reply.Purged purge = cluster.purge();
         cluster.run(135);
         for (int id : List.of(away % 3 + 1, (away + 1) % 3 + 1)) {
-            cluster.raft.crash(id);
-            cluster.raft.restart(id);
+            cluster.crash(id);
+            cluster.restart(id);
         }
         for (int i = 0; i < 3; i++) {
             cluster.run(15);
-            cluster.raft.handOver(6 - away - cluster.leader());
+            cluster.transferLeadership(6 - away - cluster.leader());
         }
         awaitConfirmation(purge, away);
 
@@ -136,7 +143,7 @@ class LeaseTest {
     @Test
     void aNodeThatAsksButCannotApplyDoesNotDelayAPurgeForever() {
         int stuck = cluster.follower();
-        cluster.stuck.add(stuck);
+        cluster.starve(stuck);
         Reply.Purged purge = cluster.purge();
 
         assertEquals(List.of(stuck), nodes(purge));
@@ -156,8 +163,8 @@ class LeaseTest {
         int away = cluster.follower();
         long before = cluster.applied(cluster.leader());
         cluster.setStale(away, Duration.ofSeconds(5));
-        cluster.until(() -> cluster.applied(cluster.raft.leader()) > before);
-        cluster.raft.partition(away);
+        cluster.until(() -> cluster.applied(cluster.leader()) > before);
+        cluster.partition(away);
 
         assertEquals(14, awaitConfirmation(cluster.purge(), away), 1);
     }
@@ -171,27 +178,14 @@ class LeaseTest {
         assertInstanceOf(Reply.Failed.class, reply);
     }
 
-    @Test
-    void aLeaderGrantsNoLeaseAfterItHasProposedItsEnd() {
-        LeaseTable table = new LeaseTable();
-        table.update(List.of(new LeaseHolder(5, 2, 1, 7)), 0);
-        LeaseRequest.Renew request = new LeaseRequest.Renew(1, 2, 5, 5, List.of());
-        assertTrue(table.renew(request, 5, 0));
-        List<LeaseRequest.Register> proposed = new ArrayList<>();
-        table.countDown(3_000_000, proposed::add);
-
-        assertEquals(List.of(new LeaseRequest.Register(0, 2, 5, 0, 5)), proposed);
-        assertFalse(table.renew(request, 5, 3_000_001));
-    }
-
     // ---- Restarts.
 
     @Test
     void aRestartWithoutAMajorityServesWithThePurgesThatWereAcknowledged() {
         Reply.Purged purge = cluster.purge();
         int away = cutOffFollower();
-        cluster.raft.crash(away);
-        cluster.raft.restart(away);
+        cluster.crash(away);
+        cluster.restart(away);
         cluster.until(() -> cluster.serves(away));
 
         assertTrue(cluster.applied(away) >= purge.index());
@@ -203,14 +197,14 @@ class LeaseTest {
     void aCrashRightAfterAnAcknowledgementDoesNotForgetThePurge() {
         Reply.Purged purge = cluster.purge();
         for (int id = 1; id <= 3; id++) {
-            cluster.raft.crash(id);
+            cluster.crash(id);
         }
         for (int id = 1; id <= 3; id++) {
-            cluster.raft.restart(id);
+            cluster.restart(id);
             cluster.run(1);
             assertTrue(cluster.serves(id));
             assertTrue(cluster.applied(id) >= purge.index());
-            cluster.raft.crash(id);
+            cluster.crash(id);
         }
     }
 
@@ -218,14 +212,14 @@ class LeaseTest {
     void aReturnedLeaseDelaysNoPurgeAndIsNotResumed() {
         int away = cluster.follower();
         cluster.returnLease(away);
-        cluster.raft.crash(away);
+        cluster.crash(away);
         assertEquals(List.of(), cluster.purge().pending());
 
-        cluster.raft.partition(away);
-        cluster.raft.restart(away);
+        cluster.partition(away);
+        cluster.restart(away);
         cluster.run(1);
         assertFalse(cluster.serves(away));
-        cluster.raft.heal();
+        cluster.heal();
         cluster.until(() -> cluster.isLeased(away));
     }
 
@@ -234,8 +228,8 @@ class LeaseTest {
         int away = cutOffFollower();
         cluster.run(3);
         cluster.returnLease(away);
-        cluster.raft.crash(away);
-        cluster.raft.restart(away);
+        cluster.crash(away);
+        cluster.restart(away);
         cluster.run(1);
 
         assertTrue(cluster.serves(away));
@@ -245,8 +239,8 @@ class LeaseTest {
     void aDelayedReturnOfAnEarlierProcessChangesNothing() {
         int away = cluster.follower();
         long old = cluster.applied(away);
-        cluster.raft.crash(away);
-        cluster.raft.restart(away);
+        cluster.crash(away);
+        cluster.restart(away);
         cluster.until(() -> cluster.isLeased(away));
         for (long index = 0; index <= old; index++) {
             long holder = index;
@@ -265,7 +259,7 @@ class LeaseTest {
     @Test
     void noPurgeWaitsForAFencedNode() {
         int dead = cluster.follower();
-        cluster.raft.crash(dead);
+        cluster.crash(dead);
         Reply.Purged purge = cluster.purge();
         assertEquals(List.of(dead), nodes(purge));
 
@@ -279,10 +273,10 @@ class LeaseTest {
     void aFencedNodeThatIsAliveStopsServingAndRegistersAgain() {
         int alive = cutOffFollower();
         fence(alive);
-        cluster.raft.heal();
+        cluster.heal();
         cluster.until(() -> !cluster.serves(alive));
         cluster.until(() -> cluster.isLeased(alive));
-        cluster.raft.partition(alive);
+        cluster.partition(alive);
 
         assertEquals(List.of(alive), nodes(cluster.purge()));
     }
@@ -290,22 +284,22 @@ class LeaseTest {
     @Test
     void aFencedNodeThatStartsAgainServesNothingOnceItKnowsALeader() {
         int dead = cutOffFollower();
-        cluster.raft.crash(dead);
+        cluster.crash(dead);
         fence(dead);
-        cluster.raft.restart(dead);
+        cluster.restart(dead);
         cluster.run(1);
         assertTrue(cluster.serves(dead), "it cannot know");
-        cluster.stuck.add(dead);
-        cluster.raft.heal();
+        cluster.starve(dead);
+        cluster.heal();
 
         cluster.until(() -> !cluster.serves(dead));
     }
 
     @Test
     void aRemovedNodeThatRunsReturnsItsLease() {
-        cluster.setLearners(GUEST);
+        cluster.addGuest();
         cluster.until(() -> cluster.isLeased(GUEST));
-        cluster.setLearners();
+        cluster.removeGuest();
 
         assertTrue(awaitConfirmation(cluster.purge(), GUEST) < 5);
     }
@@ -313,14 +307,13 @@ class LeaseTest {
     @Test
     void aRemovedNodeThatIsCutOffStaysPendingUnderTheNextLeader() {
         int absent = cutOffFollower();
-        cluster.setLearners(GUEST);
+        cluster.addGuest();
         cluster.until(() -> cluster.isLeased(GUEST));
-        cluster.raft.heal();
-        cluster.raft.partition(GUEST);
-        cluster.setLearners();
+        cluster.heal();
+        cluster.partition(GUEST);
+        cluster.removeGuest();
         cluster.run(1);
-        cluster.raft.handOver(absent);
-        cluster.until(() -> cluster.raft.leader() == absent);
+        cluster.transferLeadership(absent);
 
         assertTrue(cluster.serves(GUEST));
         assertEquals(List.of(GUEST), nodes(cluster.purge()));

@@ -1,0 +1,186 @@
+package io.neurocache.cluster.sim;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.raft.Message;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+
+/**
+ * Three real servers and a spare one in virtual time, with exact clocks and edges that store
+ * nothing. Single-threaded.
+ */
+final class LeasedCluster implements AutoCloseable {
+    /** The spare server. */
+    static final int GUEST = 4;
+
+    private static final Duration STALE = Duration.ofSeconds(200);
+    private static final int TIMEOUT_SECONDS = 20;
+
+    private final ServerLife life;
+    private final LeaseHolders edges;
+
+    /** Runs until each voter has a lease. */
+    LeasedCluster(Path directory) {
+        life = new ServerLife(ServerPlan.calm(1, 1, 0), directory, LeaseHolders::new, null);
+        life.network().filter(life.messageFaults());
+        edges = (LeaseHolders) life.edges();
+        life.hosts().forEach(host -> setStale(host.id(), STALE));
+        life.hosts().subList(0, 3).forEach(SimHost::start);
+        until(() -> isLeased(1) && isLeased(2) && isLeased(3));
+    }
+
+    @Override
+    public void close() {
+        life.close();
+    }
+
+    /** Changes the configuration of a node. */
+    void setStale(int id, Duration time) {
+        edges.setStale(id, time);
+    }
+
+    boolean isLeased(int id) {
+        return edges.isLeasedBefore(id, Long.MAX_VALUE);
+    }
+
+    /** Returns whether a node serves hits on a route without a limit of its own. */
+    boolean serves(int id) {
+        return edges.mayServeBefore(id, Long.MAX_VALUE);
+    }
+
+    long applied(int id) {
+        return server(id).appliedIndex();
+    }
+
+    private SimulatedServer server(int id) {
+        return Objects.requireNonNull(life.host(id).server());
+    }
+
+    /** Waits for a leader. */
+    int leader() {
+        until(() -> life.leader() != 0);
+        return life.leader();
+    }
+
+    int follower() {
+        return leader() % 3 + 1;
+    }
+
+    double seconds() {
+        return life.world().nowNanos() / 1e9;
+    }
+
+    void run(double seconds) {
+        double end = seconds() + seconds;
+        while (seconds() < end) {
+            life.world().step();
+        }
+    }
+
+    void until(BooleanSupplier condition) {
+        double end = seconds() + TIMEOUT_SECONDS;
+        while (!condition.getAsBoolean()) {
+            assertTrue(seconds() < end, life::describe);
+            life.world().step();
+        }
+    }
+
+    // ---- Failures.
+
+    void partition(int id) {
+        life.network().isolate(id);
+    }
+
+    void heal() {
+        life.network().heal();
+    }
+
+    void crash(int id) {
+        life.host(id).kill();
+    }
+
+    void restart(int id) {
+        life.host(id).start();
+    }
+
+    /** Lets a follower get heartbeats, but no further entries. */
+    void starve(int id) {
+        life.messageFaults()
+                .allowOnly(message ->
+                        !(message instanceof Message.AppendEntries append
+                                && append.to() == id
+                                && !append.entries().isEmpty()));
+    }
+
+    // ---- Requests.
+
+    void transferLeadership(int to) {
+        life.visitors().visit(leader()).send(new MemberRequest.TransferLeader(1, to));
+        until(() -> life.leader() == to);
+    }
+
+    /** Adds the spare server as a learner. */
+    void addGuest() {
+        restart(GUEST);
+        change(
+                new MemberRequest.AddMember(
+                        1, GUEST, Network.host(GUEST) + ":" + Network.PORT, "", true));
+    }
+
+    void removeGuest() {
+        change(new MemberRequest.RemoveMember(1, GUEST));
+    }
+
+    private void change(MemberRequest request) {
+        int leader = leader();
+        long before = life.configurationIndex();
+        life.visitors().visit(leader).send(request);
+        until(() ->
+                life.configurationIndex() > before && applied(leader) >= life.configurationIndex());
+    }
+
+    void returnLease(int id) {
+        var returned = server(id).returnLease();
+        until(returned::isDone);
+    }
+
+    Reply ask(int through, LongFunction<Request> request) {
+        List<Reply> replies = new ArrayList<>();
+        life.host(through).run(() -> server(through).sendToLeader(request, replies::add));
+        until(() -> !replies.isEmpty());
+        return replies.getFirst();
+    }
+
+    Reply purgeThrough(int through) {
+        return ask(
+                through,
+                id -> new EdgeRequest.Purge(id, EdgeRequest.Purge.Target.ALL, List.of(), false));
+    }
+
+    Reply.Purged purge() {
+        return assertInstanceOf(Reply.Purged.class, purgeThrough(leader()));
+    }
+
+    /** Asks again which nodes a purge waits for. */
+    List<Integer> pending(Reply.Purged purge) {
+        Reply reply = ask(leader(), id -> new LeaseRequest.Pending(id, purge.index()));
+        return nodes(assertInstanceOf(Reply.Purged.class, reply));
+    }
+
+    static List<Integer> nodes(Reply.Purged purge) {
+        return purge.pending().stream().map(Reply.PendingNode::node).toList();
+    }
+}
