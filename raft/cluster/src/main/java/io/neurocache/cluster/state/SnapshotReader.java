@@ -56,9 +56,6 @@ final class SnapshotReader {
     private long lastIncludedIndex;
     private ByteString lastKey = ByteString.EMPTY;
 
-    record Key(
-            ByteString key, String value, @Default("null") @Nullable String encoding, long index) {}
-
     record Session(String client, List<Result> results) {}
 
     /** A result has one field besides its number. Only {@code actual} may be null. */
@@ -158,7 +155,7 @@ final class SnapshotReader {
         Check.argument(
                 entries == 0 || entries == position.count(), "wrong number of catalog entries");
         catalog.resume(position);
-        long keys = lines(in, "keys", Key.class, this::key);
+        long keys = lines(in, "keys", this::key, this::put);
         SnapshotWriter.End end = field(in, "end", SnapshotWriter.End.class);
         Check.argument(
                 end.equals(new SnapshotWriter.End(sessionCount, entries, keys)),
@@ -177,8 +174,14 @@ final class SnapshotReader {
     /** Reads the items of a list one at a time, and returns their number. */
     private static <T> long lines(JsonParser in, String name, Class<T> type, Consumer<T> consumer)
             throws IOException {
+        return lines(in, name, JsonRecords.exactReader(type), consumer);
+    }
+
+    private static <T> long lines(
+            JsonParser in, String name, JsonRecords.Reader<T> reader, Consumer<T> consumer)
+            throws IOException {
         Check.argument(moveTo(in, name) == JsonToken.START_ARRAY, name + " must be a list");
-        JsonRecords.Reader<T> reader = JsonRecords.exactReader(type);
+
         long count = 0;
         for (; in.nextToken() != JsonToken.END_ARRAY; count++) {
             consumer.accept(reader.read(in));
@@ -219,11 +222,30 @@ final class SnapshotReader {
         put(CatalogCells.cell(entry));
     }
 
-    private void key(Key line) {
-        ByteString value = Json.decode(line.value(), line.encoding());
-        Check.argument(Limits.isKey(line.key()), "invalid key");
+    /** Reads a key by hand, as it is written: with a record, loading takes a third longer. */
+    private KvEntry key(JsonParser in) throws IOException {
+        ByteString key = Json.decode(text(in, "key"), null);
+        String text = text(in, "value");
+        String next = in.nextFieldName();
+        String encoding = null;
+        if ("encoding".equals(next)) {
+            encoding = String.valueOf(in.nextTextValue());
+            next = in.nextFieldName();
+        }
+        ByteString value = Json.decode(text, encoding);
+        Check.argument(Limits.isKey(key), "invalid key");
         Check.argument(value.length() <= Limits.MAX_VALUE_BYTES, "a value is too long");
-        put(new KvEntry(line.key(), value, checked(line.index())));
+        Check.argument("index".equals(next), "a key has no index");
+        long index = checked(in.nextLongValue(0));
+        Check.argument(in.nextToken() == JsonToken.END_OBJECT, "unterminated key");
+        return new KvEntry(key, value, index);
+    }
+
+    private static String text(JsonParser in, String name) throws IOException {
+        boolean isText =
+                name.equals(in.nextFieldName()) && in.nextToken() == JsonToken.VALUE_STRING;
+        Check.argument(isText, "a key needs the strings \"key\" and \"value\"");
+        return in.getText();
     }
 
     /** In the table as in the file, the catalog's cells come before all keys. */
