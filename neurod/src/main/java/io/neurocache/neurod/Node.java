@@ -178,14 +178,10 @@ final class Node implements AutoCloseable {
 
             operators =
                     new OperatorHandler(
-                            edge,
-                            raft,
-                            membership,
                             metrics,
-                            events,
+                            membership,
                             clusterConfig,
                             settings::parseClusterOrigins,
-                            training,
                             data.path());
             edge.listen(
                     wasConfigured ? settings.routes() : Routes.PENDING,

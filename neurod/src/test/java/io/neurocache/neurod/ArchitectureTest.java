@@ -22,6 +22,7 @@ class ArchitectureTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "dist", "test");
     private static final int MAX_LINES = 800;
+    private static final int MAX_ARGUMENTS = 6;
 
     @Test
     void noFileIsLongerThanTheLimit() throws IOException {
@@ -56,6 +57,29 @@ class ArchitectureTest {
                     }
                 });
         return lines;
+    }
+
+    /** Records are data. The compiler adds arguments for enums and for inner and local classes. */
+    @Test
+    void noConstructorTakesMoreThanSixArguments() {
+        Set<String> tooMany = new TreeSet<>();
+        for (JavaClass type :
+                new ClassFileImporter()
+                        .withImportOption(location -> !location.contains("test"))
+                        .importPackages(
+                                "io.neurocache.edge",
+                                "io.neurocache.neurod",
+                                "io.neurocache.predict",
+                                "io.neurocache.slab")) {
+            int max = MAX_ARGUMENTS + (type.isEnum() ? 2 : type.isInnerClass() ? 1 : 0);
+            boolean isExempt = type.isRecord() || type.isAnonymousClass() || type.isLocalClass();
+            if (!isExempt
+                    && type.getConstructors().stream()
+                            .anyMatch(each -> each.getRawParameterTypes().size() > max)) {
+                tooMany.add(type.getName());
+            }
+        }
+        assertEquals(Set.of(), tooMany, "group their arguments, or let them create their parts");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.events.NodeEvents;
+import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.slab.SlabMap;
@@ -60,27 +61,24 @@ final class AdminApi {
     private volatile Origins origins = Origins.NONE;
 
     AdminApi(
-            Edge edge,
+            NodeMetrics.Parts parts,
             Responses responses,
-            ClusterAccess cluster,
             EdgeMembership edgeMembership,
-            NodeEvents events,
             ConfigApi configApi,
             ReloadApi reloadApi,
-            Optional<TrainingScheduler> training,
             Path data) {
-        this.edge = edge;
+        this.edge = parts.edge();
+        this.cluster = parts.raft();
         this.accessControl = edge.accessControl();
         this.responses = responses;
         this.catalogApi = new CatalogApi(cluster);
-        this.cluster = cluster;
-        this.events = events;
+        this.events = parts.events();
         this.configApi = configApi;
         this.explainApi = new ExplainApi(edge, cluster, edgeMembership, responses);
         this.diagnosticsApi = new DiagnosticsApi(data);
         this.profileApi = new ProfileApi(responses);
         this.reloadApi = reloadApi;
-        this.training = training;
+        this.training = parts.training();
     }
 
     /** Replaces the routes that this API shows. */

@@ -2,7 +2,6 @@ package io.neurocache.neurod.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.server.ClusterAccess;
-import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.access.DashboardHosts;
@@ -17,14 +16,12 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.metrics.NodeMetrics;
-import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.HardState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,42 +76,28 @@ public final class OperatorHandler implements ExchangeHandler {
     /**
      * Creates the handler of a node that is starting.
      *
-     * @param edge the edge whose endpoints these are
+     * @param metrics knows the parts of the node
      * @param edgeMembership knows whether an operator has drained the edge
      * @param config the origins.yaml of all nodes
      * @param configCheck checks a new one
-     * @param training trains models; empty if this node cannot
      * @param data the node's data directory
      */
     public OperatorHandler(
-            Edge edge,
-            ClusterAccess cluster,
-            EdgeMembership edgeMembership,
             NodeMetrics metrics,
-            NodeEvents events,
+            EdgeMembership edgeMembership,
             ClusterConfig config,
             ConfigCheck configCheck,
-            Optional<TrainingScheduler> training,
             Path data) {
+        NodeMetrics.Parts parts = metrics.parts();
         this.metrics = metrics;
-        this.accessControl = edge.accessControl();
-        this.cluster = cluster;
+        this.accessControl = parts.edge().accessControl();
+        this.cluster = parts.raft();
         this.edgeMembership = edgeMembership;
-        this.events = events;
+        this.events = parts.events();
         this.responses = new Responses(Clock.systemUTC());
         ConfigApi configApi = new ConfigApi(config, edgeMembership, configCheck, responses);
         this.reloads = new ReloadApi(responses);
-        this.admin =
-                new AdminApi(
-                        edge,
-                        responses,
-                        cluster,
-                        edgeMembership,
-                        events,
-                        configApi,
-                        reloads,
-                        training,
-                        data);
+        this.admin = new AdminApi(parts, responses, edgeMembership, configApi, reloads, data);
         this.dashboard = new Dashboard(responses);
     }
 

@@ -73,14 +73,15 @@ final class CacheEvents {
     private int[] classes = {};
     private int nextCell;
 
+    /** Counts the keys of hits and of misses. */
+    record Keys(TopKeys hits, TopKeys misses) {}
+
     /**
      * Creates the publisher.
      *
      * @param edge the edge with the cache
      * @param metrics renders the object of /metrics.json
      * @param prediction the status of prediction
-     * @param hitKeys counts the keys of hits
-     * @param missKeys counts the keys of misses
      * @param publisher publishes an event
      */
     CacheEvents(
@@ -88,15 +89,14 @@ final class CacheEvents {
             Supplier<byte[]> metrics,
             Supplier<PredictionStatus> prediction,
             EvictionManager eviction,
-            TopKeys hitKeys,
-            TopKeys missKeys,
+            Keys keys,
             Consumer<EventBody> publisher) {
         this.edge = edge;
         this.metrics = metrics;
         this.prediction = prediction;
         this.eviction = eviction;
-        this.hits = new Summary("hit", Outcome.HITS, hitKeys, edge::addHits);
-        this.misses = new Summary("miss", Outcome.MISSES, missKeys, (_, _) -> {});
+        this.hits = new Summary("hit", Outcome.HITS, keys.hits, edge::addHits);
+        this.misses = new Summary("miss", Outcome.MISSES, keys.misses, (_, _) -> {});
         this.publisher = publisher;
     }
 

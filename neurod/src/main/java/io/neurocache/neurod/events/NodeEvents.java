@@ -260,7 +260,12 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         isStarted = true;
         CacheEvents cache =
                 new CacheEvents(
-                        edge, metrics, prediction, eviction, hits, misses, eventBus::publish);
+                        edge,
+                        metrics,
+                        prediction,
+                        eviction,
+                        new CacheEvents.Keys(hits, misses),
+                        eventBus::publish);
         eventBus.start(new Ticker(cache)::tick, peerEventSync::eventsLost);
     }
 

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks the leader, the lease and the other members. */
-final class ClusterCheck {
+public final class ClusterCheck {
     private static final Logger log = LoggerFactory.getLogger(ClusterCheck.class);
 
     private static final Finding ONLY_MEMBER =
@@ -33,7 +33,7 @@ final class ClusterCheck {
     private final ReplicaLag replicaLag = new ReplicaLag();
     private boolean wasOnlyMember;
 
-    ClusterCheck(Cluster cluster, boolean expectsPeers) {
+    public ClusterCheck(Cluster cluster, boolean expectsPeers) {
         this.cluster = cluster;
         this.expectsPeers = expectsPeers;
     }

@@ -2,23 +2,17 @@ package io.neurocache.neurod.health;
 
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.OriginAddress;
-import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.neurod.health.ProblemTracker.Change;
-import io.neurocache.raft.auth.PortSecurity;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,30 +38,20 @@ public final class HealthMonitor {
      */
     public record Reload(String error, long succeededMillis) {}
 
-    /**
-     * Creates a monitor.
-     *
-     * @param security returns the certificate for connections between nodes
-     * @param expectsPeers whether nodes.yaml lists other members
-     * @param data the data directory
-     */
     public HealthMonitor(
             Edge edge,
             ClusterAccess raft,
-            Supplier<PortSecurity> security,
-            Cluster cluster,
             NodeEvents events,
-            Optional<AccessLog> accessLog,
-            boolean expectsPeers,
-            Path data,
+            ClusterCheck members,
+            NodeCheck node,
             InstantSource clock) {
         this.events = events;
         this.raft = raft;
         this.clock = clock;
         this.tracker = new ProblemTracker(this::publish);
         this.traffic = new TrafficCheck(edge);
-        this.members = new ClusterCheck(cluster, expectsPeers);
-        this.node = new NodeCheck(edge, security, data, accessLog);
+        this.members = members;
+        this.node = node;
         this.reload = new Reload("", clock.millis());
     }
 

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * Checks what a node needs besides its cluster and its origins: disk, certificates and the access
  * log.
  */
-final class NodeCheck {
+public final class NodeCheck {
     /** With less, the Raft log gets no new segment, and writes are rejected soon. */
     private static final long MIN_FREE_BYTES = 128 << 20;
 
@@ -53,7 +53,7 @@ final class NodeCheck {
      * @param security returns the certificate for connections between nodes
      * @param data the data directory
      */
-    NodeCheck(
+    public NodeCheck(
             Edge edge, Supplier<PortSecurity> security, Path data, Optional<AccessLog> accessLog) {
         this.edge = edge;
         this.security = security;

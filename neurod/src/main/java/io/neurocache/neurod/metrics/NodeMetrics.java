@@ -7,7 +7,9 @@ import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.neurod.health.ClusterCheck;
 import io.neurocache.neurod.health.HealthMonitor;
+import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.wire.JsonRecords;
@@ -49,20 +51,18 @@ public final class NodeMetrics implements AutoCloseable {
      */
     public NodeMetrics(Parts parts, boolean expectsPeers, Path data, Path historyFile) {
         this.parts = parts;
+        ClusterCheck members = new ClusterCheck(parts.cluster, expectsPeers);
+        NodeCheck node = new NodeCheck(parts.edge, parts.raft::security, data, parts.accessLog);
         this.health =
                 new HealthMonitor(
-                        parts.edge,
-                        parts.raft,
-                        parts.raft::security,
-                        parts.cluster,
-                        parts.events,
-                        parts.accessLog,
-                        expectsPeers,
-                        data,
-                        Clock.systemUTC());
+                        parts.edge, parts.raft, parts.events, members, node, Clock.systemUTC());
         this.history =
                 new MetricsHistory(
                         historyFile, parts.raft.status().node(), parts.events.annotations());
+    }
+
+    public Parts parts() {
+        return parts;
     }
 
     /** Returns what finds the problems of the node. */

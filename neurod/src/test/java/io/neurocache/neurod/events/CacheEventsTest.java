@@ -46,8 +46,7 @@ class CacheEventsTest {
                         () -> metrics.getBytes(UTF_8),
                         this::prediction,
                         eviction,
-                        hits,
-                        misses,
+                        new CacheEvents.Keys(hits, misses),
                         recorder);
     }
 
