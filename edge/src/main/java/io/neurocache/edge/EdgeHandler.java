@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches requests: objects by key, purges, the node's own pages and API, and the pages of sites
- * behind the edge. Safe from any event loop.
+ * behind the edge.
  */
 final class EdgeHandler implements ExchangeHandler {
     private static final String PURGE_STATUS = "purge/";

@@ -7,7 +7,7 @@ import io.neurocache.edge.insight.EvictionListener;
 import java.util.function.Consumer;
 
 /**
- * What an edge notifies. Immutable.
+ * What an edge notifies.
  *
  * @param cache of stored objects and prefetches
  * @param evictions of evicted objects

@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running node. The constructor creates its parts in order of dependency: each gets what it needs
- * when it is created. {@link #close} closes the parts in reverse. Main thread only.
+ * when it is created. {@link #close} closes the parts in reverse.
  *
  * <p>The slab is mapped memory: after the edge is closed, every access to it throws. So whatever
  * reads the slab is started after the edge: Raft, which applies purges, prediction, and the

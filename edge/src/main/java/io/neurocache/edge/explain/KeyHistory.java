@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent requests for one key on this edge. Immutable.
+ * The recent requests for one key on this edge.
  *
  * @param response the last response of the origin; null if there was none
  * @param error the last failure of the origin; null if it has responded since
@@ -16,7 +16,6 @@ public record KeyHistory(
     /** No request is known. */
     public static final KeyHistory NONE = new KeyHistory(null, null, List.of());
 
-    /** Copies the list. */
     public KeyHistory {
         outcomes = List.copyOf(outcomes);
     }

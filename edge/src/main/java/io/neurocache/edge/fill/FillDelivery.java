@@ -11,8 +11,6 @@ import java.util.function.Consumer;
  * Gives the result of a fill to the requests that wait for it. The initiator gets it in any case.
  * The others look the object up again if a purge has covered the result in the meantime, because
  * they may have arrived after that purge, or if it is not for them.
- *
- * <p>Confined to the fill's event loop.
  */
 final class FillDelivery {
     private final WaitingRequests waiting;

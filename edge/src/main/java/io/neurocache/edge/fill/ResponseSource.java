@@ -5,7 +5,7 @@ import io.neurocache.edge.insight.CacheObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a response comes from. Immutable.
+ * Where a response comes from.
  *
  * @param detail for {@code Cache-Status}; may be empty
  * @param peer the ID of the edge that sent it, or {@link CacheObserver.FillInfo#ORIGIN}

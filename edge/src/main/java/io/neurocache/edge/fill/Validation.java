@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The validation of a stored response by a fill: a 304 freshens it, and it may replace an error.
  * Holds a reference to the stored response until it is closed.
- *
- * <p>Confined to the fill's event loop.
  */
 final class Validation implements AutoCloseable {
     private final ActiveFills.Shared shared;

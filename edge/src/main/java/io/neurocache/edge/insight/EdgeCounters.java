@@ -72,7 +72,6 @@ public final class EdgeCounters extends Counters {
     public final LongAdder corrupted =
             storage("corrupted", "Objects dropped because their checksum was wrong.");
 
-    /** Creates counters at zero. */
     public EdgeCounters() {}
 
     private LongAdder cache(String name, String help) {

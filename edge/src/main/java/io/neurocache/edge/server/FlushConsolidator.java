@@ -5,7 +5,7 @@ import io.neurocache.edge.server.MemoryBudget.Share;
 
 /**
  * Flushes a channel once per event loop iteration, so that head, body and end of a response take
- * one system call. Confined to the event loop.
+ * one system call.
  */
 final class FlushConsolidator implements Runnable {
     private final Channel channel;

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A token bucket for what one HTTP/2 or HTTP/3 connection does without waiting for a result, and
- * what costs the server more than the client. Confined to the event loop.
+ * what costs the server more than the client.
  */
 final class FrequencyLimit {
     static final int BURST = 200;

@@ -4,10 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 
-/**
- * Closes the sending direction of a connection while the client may still send. Confined to the
- * event loop.
- */
+/** Closes the sending direction of a connection while the client may still send. */
 final class HalfClose {
     private HalfClose() {}
 

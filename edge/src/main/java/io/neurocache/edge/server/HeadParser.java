@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses an HTTP/1.x request head line by line as bytes arrive, strictly by RFC 9112 §2 to §5.
- * Confined to the event loop.
  *
  * <p>Anything that implementations are known to interpret differently is rejected: a lone CR or LF,
  * a folded line, a space before the colon, tabs in the request line, control characters. Request

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One HTTP/1.x connection. Takes requests one at a time from the decoder, and decides when the next
- * one may start and when the connection closes. Confined to the event loop.
+ * one may start and when the connection closes.
  *
  * <pre>
  * IDLE    -- head -------------------------> BUSY

@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An exchange over HTTP/1.0 or 1.1. Confined to the event loop.
+ * An exchange over HTTP/1.0 or 1.1.
  *
  * <p>The head is written as bytes: status line, fields and connection fields, followed by the
  * stored block as it is. Body buffers go to the socket without copying.

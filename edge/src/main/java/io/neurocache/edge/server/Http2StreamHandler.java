@@ -9,7 +9,7 @@ import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 
-/** Receives the frames of one HTTP/2 stream. Confined to the event loop. */
+/** Receives the frames of one HTTP/2 stream. */
 final class Http2StreamHandler extends ChannelInboundHandlerAdapter {
     private final StreamInput input;
     private final Http2Output output;

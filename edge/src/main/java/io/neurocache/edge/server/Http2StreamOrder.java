@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a reset, trailers that are already in flight may still arrive and are not an error. So
  * the last {@link #MAX_REMEMBERED} streams that their client has not ended are remembered.
- *
- * <p>Confined to the event loop.
  */
 final class Http2StreamOrder implements Http2FrameReader {
     /**

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages an HTTP/3 connection: settings, the number of streams, limits on what costs the server
- * more than the client, idle timeout and GOAWAY. Confined to the event loop.
+ * more than the client, idle timeout and GOAWAY.
  *
  * <p>Exists from the first packet, and becomes active after the handshake.
  */

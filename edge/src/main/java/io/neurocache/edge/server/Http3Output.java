@@ -14,7 +14,7 @@ import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.server.MemoryBudget.Share;
 
-/** Writes the frames of an HTTP/3 request stream. Confined to the event loop. */
+/** Writes the frames of an HTTP/3 request stream. */
 final class Http3Output implements StreamOutput {
     /** The size of the hash table that Netty keeps beside the field list. It is not used here. */
     private static final int BUCKETS = 2;

@@ -15,7 +15,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.io.IOException;
 
 /**
- * Receives the frames of one HTTP/3 request stream. Confined to the event loop.
+ * Receives the frames of one HTTP/3 request stream.
  *
  * <p>Whether a request has a body is known only after its head, because the end of the stream is a
  * separate event. The handler is called when the read that delivered the head is complete.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the buffer in which one of Netty's decoders keeps incomplete input. One byte of a frame
- * can keep a whole read in memory. Confined to the event loop.
+ * can keep a whole read in memory.
  */
 final class InputMeter implements ByteToMessageDecoder.Cumulator {
     /** Retained from a read until {@link #settle}, because a released buffer may be reused. */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Detects the protocol of a TCP connection from its first bytes: TLS, HTTP/2 with prior knowledge,
- * or HTTP/1.1. Confined to the event loop.
+ * or HTTP/1.1.
  */
 final class PortUnification extends ByteToMessageDecoder {
     private static final int TLS_HANDSHAKE = 0x16;

@@ -18,7 +18,7 @@ import java.util.List;
  * Reads the PROXY protocol header with which a TCP proxy passes on the client's address. On a
  * listener for such proxies every connection must have one, and must come from a listed address:
  * otherwise clients could forge theirs. The deadline for the first bytes of a connection also
- * covers the header. Confined to the event loop.
+ * covers the header.
  */
 final class ProxyProtocol extends SimpleChannelInboundHandler<HAProxyMessage> {
     /** The maximum size of what version 2 of the protocol adds to the addresses. */

@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the body of one request from the connection to its receiver. Confined to the event loop.
+ * Passes the body of one request from the connection to its receiver.
  *
  * <p>The connection checks {@link #wanted} before it reads more. What arrives beyond that, by one
  * read or within a flow-control window, is queued here and charged to the client.

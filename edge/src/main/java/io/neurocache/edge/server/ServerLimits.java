@@ -21,7 +21,6 @@ public record ServerLimits(
         int streams,
         int uploadBytesPerSecond,
         long memoryBytes) {
-    /** Checks the ranges. */
     public ServerLimits {
         Check.argument(headerBytes >= 1024, "headerBytes must be at least 1024");
         Check.argument(uriBytes >= 64, "uriBytes must be at least 64");

@@ -13,7 +13,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.server.MemoryBudget.Share;
 import java.net.InetSocketAddress;
 
-/** An exchange on a stream of an HTTP/2 or HTTP/3 connection. Confined to the event loop. */
+/** An exchange on a stream of an HTTP/2 or HTTP/3 connection. */
 final class StreamExchange extends BaseExchange {
     /** Longer buffers are split, so that progress is visible even if the client reads slowly. */
     private static final int MAX_WRITE_BYTES = 64 << 10;

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Turns the frames of one HTTP/2 or HTTP/3 stream into an exchange and its request body. Confined
- * to the event loop.
- */
+/** Turns the frames of one HTTP/2 or HTTP/3 stream into an exchange and its request body. */
 final class StreamInput {
     private static final Logger LOG = LoggerFactory.getLogger(StreamInput.class);
 

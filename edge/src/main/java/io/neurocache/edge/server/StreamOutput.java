@@ -5,9 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
 
-/**
- * Writes the frames of one HTTP/2 or HTTP/3 stream, without flushing. Confined to the event loop.
- */
+/** Writes the frames of one HTTP/2 or HTTP/3 stream, without flushing. */
 interface StreamOutput {
     /** Why a stream is reset. */
     enum End {
@@ -21,7 +19,6 @@ interface StreamOutput {
         CANCELLED
     }
 
-    /** Returns the channel of the stream. */
     Channel channel();
 
     /** Returns whether the stream takes more now. The channel has an event when that changes. */

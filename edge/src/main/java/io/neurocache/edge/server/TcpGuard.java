@@ -14,8 +14,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The first handler of every TCP connection. Counts it, charges its buffers to the memory budget
- * after each read and flush, and closes it when the client stops reading. Confined to the event
- * loop.
+ * after each read and flush, and closes it when the client stops reading.
  */
 final class TcpGuard extends ChannelDuplexHandler {
     /** The kernel takes no more than this of what it cannot send yet. */

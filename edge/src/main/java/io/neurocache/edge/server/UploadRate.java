@@ -2,7 +2,7 @@ package io.neurocache.edge.server;
 
 /**
  * Checks that a request body arrives fast enough: at least the minimum rate in every full window of
- * reading time. Confined to the event loop.
+ * reading time.
  */
 final class UploadRate {
     private final long graceNanos;

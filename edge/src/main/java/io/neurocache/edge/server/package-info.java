@@ -10,5 +10,8 @@
  *     server.drain(Duration.ofSeconds(10));
  * }
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to the event loop of its connection, unless it says otherwise.
  */
 package io.neurocache.edge.server;

@@ -20,8 +20,6 @@ import java.util.Optional;
 /**
  * What the ACME protocol needs beside JSON: certificate requests, the certificates of TLS-ALPN-01
  * challenges, and the identifiers of certificates in renewal information.
- *
- * <p>Safe from any thread.
  */
 public final class AcmeCertificates {
     private static final String EXTENSION_REQUEST = "1.2.840.113549.1.9.14";

@@ -9,7 +9,7 @@ import java.time.Clock;
 /**
  * Where the server certificate comes from. Each call of {@code load} returns the current one.
  *
- * <p>Immutable; safe from any thread.
+ * <p>Immutable.
  */
 public sealed interface CertificateSource {
 

@@ -26,8 +26,6 @@ import org.slf4j.LoggerFactory;
  * Loads an operator's certificate chain and key, and checks them: the key must match the first
  * certificate, and each certificate must be signed by the next one. An expired certificate only
  * causes a warning, because it must not prevent the cache from starting.
- *
- * <p>Safe from any thread.
  */
 public final class PemFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PemFiles.class);

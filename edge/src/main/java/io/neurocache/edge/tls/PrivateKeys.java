@@ -16,11 +16,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads private keys in the formats that OpenSSL and certificate authorities produce.
- *
- * <p>Safe from any thread.
- */
+/** Reads private keys in the formats that OpenSSL and certificate authorities produce. */
 final class PrivateKeys {
     private static final byte[] PROBE = {'n', 'e', 'u', 'r', 'o'};
 

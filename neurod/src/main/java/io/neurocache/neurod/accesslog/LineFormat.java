@@ -11,10 +11,7 @@ import io.neurocache.neurod.config.AccessLogSettings;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/**
- * Writes a response as a line of the access log. URLs are written without secrets. Stateless; safe
- * from any thread.
- */
+/** Writes a response as a line of the access log. URLs are written without secrets. */
 enum LineFormat {
     /** One JSON object; all fields are always present and in the same order. */
     JSON {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Renders an explanation for a terminal. Stateless; safe from any thread. */
+/** Renders an explanation for a terminal. */
 final class ExplainText {
     private static final int WIDTH = 80;
     private static final String INDENT = "    ";

@@ -22,10 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/**
- * The cluster's catalog of cached objects, as this node's Raft server has applied it. Safe from any
- * thread.
- */
+/** The cluster's catalog of cached objects, as this node's Raft server has applied it. */
 public final class RaftCatalog implements ObjectCatalog {
     private final ClusterAccess cluster;
     private final int member;

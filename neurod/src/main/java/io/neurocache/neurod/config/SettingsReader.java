@@ -20,11 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Merges flags, environment, files and defaults. Collects all errors before it throws.
- *
- * <p>Confined to the thread that reads the configuration.
- */
+/** Merges flags, environment, files and defaults. Collects all errors before it throws. */
 final class SettingsReader {
     private static final int DEFAULT_ID = 1;
     private static final long DEFAULT_SLAB_BYTES = 1L << 30;

@@ -22,8 +22,6 @@ import org.yaml.snakeyaml.nodes.Tag;
 /**
  * The keys and values of a YAML mapping. Readers return null for a missing or invalid value and add
  * an error for an invalid one. A caller reads all values first, then checks the number of errors.
- *
- * <p>Confined to the thread that reads the configuration.
  */
 final class YamlMapping implements Mapping {
     /** Keys whose values may be secrets. Errors end up in logs and events, so they omit those. */

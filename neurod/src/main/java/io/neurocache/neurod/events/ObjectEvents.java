@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/**
- * Publishes events about single objects, limited to a number of each kind per second. Safe from any
- * thread.
- */
+/** Publishes events about single objects, limited to a number of each kind per second. */
 final class ObjectEvents implements CacheObserver, EvictionListener {
     private static final int PER_SECOND = 50;
     private static final int MAX_NAMES = 4;

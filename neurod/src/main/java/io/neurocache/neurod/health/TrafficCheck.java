@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds errors that visitors get, and origins that fail. Confined to one thread. */
+/** Finds errors that visitors get, and origins that fail. */
 final class TrafficCheck {
     /** Visitors get errors if at least one in this many requests fails. */
     private static final int VISITORS_PER_ERROR = 50;

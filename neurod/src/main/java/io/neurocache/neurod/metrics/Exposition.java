@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes metrics in the Prometheus text format 0.0.4. Unknown values are left out. */
+/**
+ * Writes metrics in the Prometheus text format 0.0.4. Unknown values are left out. Confined to one
+ * thread.
+ */
 final class Exposition {
     private final StringBuilder out = new StringBuilder(16_384);
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits histograms to the last minute. Keeps a copy of each every ten seconds, so that old
- * durations leave step by step. Safe from any thread.
+ * durations leave step by step.
  */
 final class LastMinute {
     private static final int PARTS = 6;

@@ -20,9 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the {@link Metrics} as /metrics.json and /metrics, and keeps their history. Thread-safe.
- */
+/** Writes the {@link Metrics} as /metrics.json and /metrics, and keeps their history. */
 public final class NodeMetrics implements AutoCloseable {
     private final Parts parts;
     private final HealthMonitor health;

@@ -10,7 +10,7 @@ import java.security.SecureRandom;
 
 /**
  * Passes the edge's events to the prediction thread through a ring buffer. Costs one hash and one
- * compare-and-set per response. Safe from any thread.
+ * compare-and-set per response.
  */
 public final class RingObserver implements CacheObserver {
     /** 2<sup>64</sup> divided by the golden ratio, as in Fibonacci hashing. */
