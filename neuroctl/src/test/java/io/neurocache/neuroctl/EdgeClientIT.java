@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what the commands rely on in the JDK's HTTP client. */
-class EdgeClientIT {
+public class EdgeClientIT {
     @TempDir Path folder;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -173,7 +173,8 @@ class EdgeClientIT {
         }
     }
 
-    private static SSLContext selfSigned() throws Exception {
+    /** Returns a context for a server that no client trusts. */
+    public static SSLContext selfSigned() throws Exception {
         CertificateIssuer issuer = new CertificateIssuer(new SecureRandom());
         KeyPair keys = issuer.newKeys();
         var validity =

@@ -45,6 +45,7 @@ public final class EdgeClient {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int CHUNK_BYTES = 64 << 10;
 
+    // The JDK reads these once, when HttpURLConnection is first used.
     static {
         // A request for a page goes to an edge, but names the page's host.
         System.setProperty("sun.net.http.allowRestrictedHeaders", "true");

@@ -1,0 +1,35 @@
+package io.neurocache.neuroctl.command;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.neurocache.neuroctl.EdgeClientIT;
+import java.lang.invoke.MethodHandles;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.Test;
+
+class EdgeTlsIT {
+    @Test
+    void anEdgeOnAnotherHostNeedsATrustedCertificate() throws Exception {
+        // It sets properties that the JDK reads once, and that other tests rely on.
+        MethodHandles.lookup().ensureInitialized(EdgeClient.class);
+        HttpsServer edge =
+                HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        edge.setHttpsConfigurator(new HttpsConfigurator(EdgeClientIT.selfSigned()));
+        edge.start();
+        try {
+            URI uri = URI.create("https://127.0.0.1:" + edge.getAddress().getPort());
+            var connection = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            EdgeTls.configure(connection, "edge", InetAddress.ofLiteral("192.0.2.1"));
+            assertThrows(SSLHandshakeException.class, connection::connect);
+        } finally {
+            edge.stop(0);
+        }
+    }
+}
