@@ -9,7 +9,6 @@ import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.store.StoredHead.Provenance;
-import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ class CacheUpdatesTest {
     private KvStateMachine machine = machine(8 << 20);
 
     private static KvStateMachine machine(long historyBytes) {
-        return SmallMachines.at(historyBytes, ByteString.EMPTY);
+        return SmallMachines.empty(historyBytes);
     }
 
     private PurgedNode start() throws IOException {

@@ -23,15 +23,12 @@ import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.RaftNode;
-import io.neurocache.raft.sim.Application;
 import io.neurocache.raft.sim.LifePlan;
 import io.neurocache.raft.sim.TestCluster;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -40,10 +37,9 @@ class CacheCoordinatorTest {
 
     private static final long SECOND_MICROS = 1_000_000;
 
-    private final Map<Integer, RaftNode> nodes = new TreeMap<>();
     private final Cache cache = new Cache();
     private final List<Request> asked = new ArrayList<>();
-    private final TestCluster cluster = new TestCluster(plan(), _ -> new Nodes(), null);
+    private final TestCluster cluster = new TestCluster(plan());
 
     /** Three voters and a spare server, without failures. */
     private static LifePlan plan() {
@@ -65,13 +61,6 @@ class CacheCoordinatorTest {
                 0,
                 Integer.MAX_VALUE,
                 0);
-    }
-
-    private final class Nodes implements Application {
-        @Override
-        public void started(int id, RaftNode node, long lastApplied, ByteString state) {
-            nodes.put(id, node);
-        }
     }
 
     private static final class Cache implements CacheListener {
@@ -125,7 +114,7 @@ class CacheCoordinatorTest {
 
     private RaftNode leader() {
         assertTrue(cluster.runUntil(() -> cluster.leader() > 0, 10 * SECOND_MICROS));
-        RaftNode leader = nodes.get(cluster.leader());
+        RaftNode leader = cluster.core(cluster.leader());
         assertTrue(cluster.runUntil(() -> leader.lastApplied() > 0, SECOND_MICROS));
         return leader;
     }
@@ -147,7 +136,7 @@ class CacheCoordinatorTest {
     void reportsTheRemovalOfAnEdgeThatTheLogHasAlreadyAddedAgain() {
         RaftNode node = leader();
         CacheCoordinator coordinator = coordinator(node, 0);
-        KvStateMachine kv = SmallMachines.at(1 << 20, ByteString.EMPTY);
+        KvStateMachine kv = SmallMachines.empty(1 << 20);
         ByteString key = ByteString.wrap(new byte[EdgeIdentity.FINGERPRINT_BYTES]);
         ByteSink announce = new ByteSink();
         new EdgeRequest.Announce(1, new EdgeIdentity(2, "n2:8080", List.of(key), false))

@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
 final class Command {
     static final int ABSENT = 0;
 
-    /** The length of these commands. Those of an application have a different length. */
+    /** The length of these commands. */
     static final int LENGTH = 16;
 
     private static final VarHandle INT =

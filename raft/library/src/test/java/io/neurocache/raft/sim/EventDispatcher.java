@@ -6,15 +6,11 @@ import io.neurocache.raft.Event;
 import io.neurocache.raft.Message;
 
 /**
- * Delivers the events of a {@link TestCluster} to servers, clients, nemesis and application, and
- * keeps the servers ticking. Events for a paused server wait; those for a crashed process are
- * dropped. Single-threaded.
+ * Delivers the events of a {@link TestCluster} to servers, clients and nemesis, and keeps the
+ * servers ticking. Events for a paused server wait; those for a crashed process are dropped.
+ * Single-threaded.
  */
 final class EventDispatcher implements SimNetwork.Receiver {
-    /** An application's event carries the sender, and above that the process it is for, or 0. */
-    private static final int APPLICATION_FROM_BITS = 8;
-
-    private static final int APPLICATION_FROM = (1 << APPLICATION_FROM_BITS) - 1;
 
     /** The maximum number of ticks that a server catches up on after a pause. */
     private static final int MAX_TICKS_AT_ONCE = 200;
@@ -48,26 +44,6 @@ final class EventDispatcher implements SimNetwork.Receiver {
         ticksOwedSince[id] = network.nowMicros();
     }
 
-    /** Schedules an action for the current process of a server. */
-    void after(int id, long delayMicros, Runnable step) {
-        long argument = (long) cluster.server(id).seen.incarnation << APPLICATION_FROM_BITS;
-        network.plan(network.nowMicros() + delayMicros, SimNetwork.APPLICATION, id, argument, step);
-    }
-
-    /** Schedules the arrivals of an application's message: none, one or two. */
-    void send(int from, int to, Runnable arrival) {
-        long now = network.nowMicros();
-        long delay = cluster.chaos.fate(from, to, now);
-        if (delay == ChaosNetwork.LOST) {
-            return;
-        }
-        network.plan(now + delay, SimNetwork.APPLICATION, to, from, arrival);
-        long echo = cluster.chaos.echo(from, to, now);
-        if (echo != ChaosNetwork.LOST) {
-            network.plan(now + echo, SimNetwork.APPLICATION, to, from, arrival);
-        }
-    }
-
     @Override
     public void deliver(int kind, int target, long argument, Object payload) {
         events++;
@@ -75,8 +51,7 @@ final class EventDispatcher implements SimNetwork.Receiver {
         boolean isForServer =
                 kind <= SimNetwork.REQUEST
                         || kind == SimNetwork.SNAPSHOT_READ
-                        || kind == SimNetwork.DISK_ROOM
-                        || kind == SimNetwork.APPLICATION;
+                        || kind == SimNetwork.DISK_ROOM;
         if (isForServer && time.isPaused(target, now)) {
             putOff(kind, target, argument, payload);
             return;
@@ -111,13 +86,6 @@ final class EventDispatcher implements SimNetwork.Receiver {
                     cluster.server(target).readSnapshot((Effect.ReadSnapshot) payload);
                 }
             }
-            case SimNetwork.APPLICATION -> {
-                long incarnation = argument >>> APPLICATION_FROM_BITS;
-                if (incarnation == 0 ? cluster.server(target).isUp() : isUp(target, incarnation)) {
-                    ((Runnable) payload).run();
-                }
-            }
-            case SimNetwork.OUTSIDE -> ((Runnable) payload).run();
             default -> throw new IllegalStateException("no such event");
         }
     }
@@ -137,9 +105,6 @@ final class EventDispatcher implements SimNetwork.Receiver {
             network.putOff(until + turn(until, message.from()), message);
         } else if (kind == SimNetwork.TICK) {
             network.plan(until, kind, target, argument);
-        } else if (kind == SimNetwork.APPLICATION) {
-            int from = (int) argument & APPLICATION_FROM;
-            network.plan(until + turn(until, from), kind, target, argument, payload);
         } else {
             network.plan(until + turn(until, -kind), kind, target, argument, payload);
         }

@@ -19,6 +19,7 @@ import io.neurocache.raft.sim.check.Rules;
 import io.neurocache.raft.sim.check.Violation;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,6 @@ final class SimNode {
     private boolean isDamaged;
 
     private final TestCluster cluster;
-    private final Application application;
     private final Configuration bootstrap;
     private final SimRandom random;
     private final Consumer<Event> steps = this::step;
@@ -60,7 +60,6 @@ final class SimNode {
     SimNode(int id, TestCluster cluster, Configuration bootstrap, SimRandom random) {
         this.id = id;
         this.cluster = cluster;
-        this.application = cluster.application;
         this.bootstrap = bootstrap;
         this.random = random;
         LifePlan plan = cluster.plan;
@@ -120,15 +119,10 @@ final class SimNode {
         seen.incarnation++;
         observe(node);
         cluster.rules.started(seen);
-        application.started(id, node, lastSnapshotIndex, applicationState(storage.snapshotBytes()));
     }
 
-    /** Returns the part of a snapshot after the state machine's own. */
-    private ByteString applicationState(ByteString snapshot) {
-        int own = machine.sizeBytes();
-        return snapshot.length() <= own
-                ? ByteString.EMPTY
-                : ByteString.wrap(Arrays.copyOfRange(snapshot.array(), own, snapshot.length()));
+    RaftNode running() {
+        return Objects.requireNonNull(core, "the server is down");
     }
 
     /** Crashes the process. */
@@ -137,7 +131,6 @@ final class SimNode {
         core = null;
         seen.leads = false;
         storage.crash(random);
-        application.crashed(id);
     }
 
     /** Steps the core and performs its effects. */
@@ -196,7 +189,6 @@ final class SimNode {
             machine.restore(byteString);
             lastSnapshotIndex = snapshot.lastIncludedIndex();
             cluster.rules.reachedState(seen, machine.lastApplied(), machine.digest());
-            application.restored(id, snapshot, applicationState(byteString));
         }
     }
 
@@ -205,8 +197,6 @@ final class SimNode {
             case Effect.Send(Message message) -> send(message);
             case Effect.Persist _, Effect.Restore _ -> {}
             case Effect.Apply(List<Entry> entries) -> apply(entries);
-            case Effect.Accepted accepted when isOfApplication(accepted.proposalId()) ->
-                    application.onEffect(id, accepted);
             case Effect.Accepted accepted -> {
                 int client = Requests.client(accepted.proposalId());
                 if (accepted.count() > 0 && client > 0) {
@@ -214,14 +204,11 @@ final class SimNode {
                     awaitedTerm[client] = accepted.term();
                 }
             }
-            case Effect.Refused refused -> refuse(refused);
+            case Effect.Refused refused -> cluster.workload.refuse(id, refused);
             case Effect.ReadReady ready -> {
                 Check.invariant(
                         machine.lastApplied() >= ready.readIndex(), "a read before its time");
-                if (isOfApplication(ready.readId())) {
-                    application.onEffect(id, ready);
-                    return;
-                }
+
                 int key = cluster.workload.keyOf(ready.readId());
                 cluster.workload.answerRead(id, ready.readId(), machine.value(key));
             }
@@ -241,22 +228,8 @@ final class SimNode {
             case Effect.BecameLeader _ -> {
                 cluster.rules.becameLeader(seen);
                 cluster.nemesis.elected(id);
-                application.onEffect(id, effect);
             }
-            case Effect.SteppedDown _, Effect.LeaderChanged _, Effect.ConfigurationChanged _ ->
-                    application.onEffect(id, effect);
-        }
-    }
-
-    private static boolean isOfApplication(long name) {
-        return (name & Application.NAME) != 0;
-    }
-
-    private void refuse(Effect.Refused refused) {
-        if (isOfApplication(refused.id())) {
-            application.onEffect(id, refused);
-        } else {
-            cluster.workload.refuse(id, refused);
+            case Effect.SteppedDown _, Effect.LeaderChanged _, Effect.ConfigurationChanged _ -> {}
         }
     }
 
@@ -275,9 +248,8 @@ final class SimNode {
             cluster.rules.applied(seen, entry);
             long answer = machine.apply(entry);
             cluster.rules.reachedState(seen, machine.lastApplied(), machine.digest());
-            application.applied(id, entry);
-            if (entry.payload() instanceof Payload.Command(ByteString command)
-                    && command.length() == Command.LENGTH) {
+
+            if (entry.payload() instanceof Payload.Command(ByteString command)) {
                 answer(entry, Command.client(command), Command.seq(command), answer);
             }
         }
@@ -292,7 +264,7 @@ final class SimNode {
         SnapshotMeta meta =
                 new SnapshotMeta(
                         applied, seen.log.term(applied), seen.log.configurationAt(applied));
-        storage.save(meta, machine.snapshot(application.snapshot(id, meta)));
+        storage.save(meta, machine.snapshot());
     }
 
     private void answer(Entry entry, int client, int seq, long answer) {
@@ -332,13 +304,13 @@ final class SimNode {
 
     /** Proposes a client's write. */
     void propose(long proposalId, ByteString command) {
-        propose(new Event.Proposed(proposalId, List.of(new Payload.Command(command))));
-    }
-
-    /** Proposes commands. A shell with a full disk rejects them. */
-    void propose(Event.Proposed proposal) {
+        Event.Proposed proposal =
+                new Event.Proposed(proposalId, List.of(new Payload.Command(command)));
         if (cluster.network.nowMicros() < diskFullUntilMicros) {
-            refuse(new Effect.Refused(proposal.proposalId(), Rejection.OVERLOADED, HardState.NONE));
+            cluster.workload.refuse(
+                    id,
+                    new Effect.Refused(
+                            proposal.proposalId(), Rejection.OVERLOADED, HardState.NONE));
             return;
         }
         step(proposal);

@@ -64,11 +64,7 @@ final class SimStateMachine {
             return STALE;
         }
         ByteString byteString = command.bytes();
-        if (byteString.length() != Command.LENGTH) {
-            // An entry of the application, which applies it itself.
-            digest = SimRandom.mix(digest + entry.term() + byteString.hashCode());
-            return STALE;
-        }
+
         int client = Command.client(byteString);
         int seq = Command.seq(byteString);
         digest = SimRandom.mix(digest + entry.term() + ((long) client << 40) + ((long) seq << 8));
@@ -113,18 +109,12 @@ final class SimStateMachine {
         return (int) answer;
     }
 
-    /** Returns the size of a snapshot without the application's part. */
-    int sizeBytes() {
+    private int sizeBytes() {
         return 16 + 4 * values.length + 12 * seqs.length;
     }
 
-    /**
-     * Returns a snapshot, followed by other data.
-     *
-     * @param rest the other data, which {@link #restore} ignores
-     */
-    ByteString snapshot(ByteString rest) {
-        ByteBuffer buffer = ByteBuffer.allocate(sizeBytes() + rest.length());
+    ByteString snapshot() {
+        ByteBuffer buffer = ByteBuffer.allocate(sizeBytes());
         buffer.putLong(lastApplied).putLong(digest);
         for (int value : values) {
             buffer.putInt(value);
@@ -132,7 +122,7 @@ final class SimStateMachine {
         for (int client = 0; client < seqs.length; client++) {
             buffer.putInt(seqs[client]).putLong(answers[client]);
         }
-        buffer.put(rest.buffer());
+
         return ByteString.wrap(buffer.array());
     }
 

@@ -1,9 +1,7 @@
 package io.neurocache.raft.sim;
 
-import io.neurocache.base.Check;
 import io.neurocache.raft.Configuration;
-import io.neurocache.raft.Event;
-import io.neurocache.raft.Payload;
+import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.sim.check.CommittedLog;
 import io.neurocache.raft.sim.check.Disk;
 import io.neurocache.raft.sim.check.Observation;
@@ -13,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +33,6 @@ public final class TestCluster {
     final TimeController time;
     final Rules rules;
     final Workload workload;
-    final Application application;
 
     private final SimNode[] nodes;
     private final EventDispatcher dispatcher;
@@ -56,18 +52,6 @@ public final class TestCluster {
      * @param tracer receives a line for each step, or null
      */
     public TestCluster(LifePlan plan, @Nullable Consumer<String> tracer) {
-        this(plan, _ -> Application.NONE, tracer);
-    }
-
-    /**
-     * Like {@link #TestCluster(LifePlan, Consumer)}, with an application that runs above the log.
-     *
-     * @param application receives this cluster before any server has started
-     */
-    public TestCluster(
-            LifePlan plan,
-            Function<TestCluster, Application> application,
-            @Nullable Consumer<String> tracer) {
         this.plan = plan;
         this.tracer = tracer;
         int maxId = plan.maxId();
@@ -76,7 +60,7 @@ public final class TestCluster {
         time = new TimeController(maxId, SimRandom.of(plan.seed(), CLOCK_STREAM));
         time.skew(plan.skewPermille());
         dispatcher = new EventDispatcher(this, network, time);
-        this.application = application.apply(this);
+
         Configuration voters =
                 Configuration.of(IntStream.rangeClosed(1, plan.voters()).boxed().toList());
         nodes = new SimNode[maxId + 1];
@@ -142,81 +126,9 @@ public final class TestCluster {
         return chaos;
     }
 
-    /** Adds an observation of an application to the digest. */
-    public void note(long seen) {
-        network.note(seen);
-    }
-
-    /**
-     * Schedules an action of the server's process. It is dropped if the process has crashed by
-     * then, and delayed while it is paused.
-     */
-    public void after(int id, long delayMicros, Runnable step) {
-        dispatcher.after(id, delayMicros, step);
-    }
-
-    /** Schedules an action for the server, whichever process of it is running by then. */
-    public void reach(int id, long delayMicros, Runnable arrival) {
-        network.plan(nowMicros() + delayMicros, SimNetwork.APPLICATION, id, 0, arrival);
-    }
-
-    /** Schedules an action that does not belong to a server. */
-    public void outside(long delayMicros, Runnable step) {
-        network.plan(nowMicros() + delayMicros, SimNetwork.OUTSIDE, 0, 0, step);
-    }
-
-    /**
-     * Sends a message of the application through the simulated network: it may be lost, delayed or
-     * duplicated.
-     *
-     * @param from a server, or 0 for a sender outside the cluster
-     * @param to a server, whichever process of it is running by then
-     * @param arrival the action on arrival
-     */
-    public void send(int from, int to, Runnable arrival) {
-        dispatcher.send(from, to, arrival);
-    }
-
-    /**
-     * Steps a server's core for the application, which receives the result.
-     *
-     * @param event a read or a proposal, whose commands must not have the length of the workload's,
-     *     with an id that has {@link Application#NAME}
-     */
-    public void step(int id, Event event) {
-        switch (event) {
-            case Event.Proposed proposal -> {
-                checkName(proposal.proposalId());
-                for (Payload.Command command : proposal.commands()) {
-                    Check.argument(
-                            command.sizeBytes() != Command.LENGTH, "it looks like a client's");
-                }
-                nodes[id].propose(proposal);
-            }
-            case Event.ReadRequested(long readId) -> {
-                checkName(readId);
-                nodes[id].step(event);
-            }
-            default -> throw new IllegalArgumentException("not for an application: " + event);
-        }
-    }
-
-    private static void checkName(long name) {
-        Check.argument((name & Application.NAME) != 0, "not an id of the application");
-    }
-
-    /** Requests these members from a server. The result is ignored. */
-    public void changeMembers(int id, Configuration target) {
-        nodes[id].step(new Event.MembersRequested(Requests.name(Requests.OPERATOR, 0, 0), target));
-    }
-
-    /** Requests a leadership transfer to this server from the leader. */
-    public void handOver(int to) {
-        int leader = leader();
-        if (leader > 0) {
-            nodes[leader].step(
-                    new Event.TransferRequested(Requests.name(Requests.OPERATOR, 0, 0), to));
-        }
+    /** Returns the core of a server that is up. */
+    public RaftNode core(int id) {
+        return nodes[id].running();
     }
 
     SimNode server(int id) {
