@@ -96,6 +96,9 @@ final class NodeLife implements Edges {
 
         private final Path directory;
 
+        /** A run that fails may leave its slabs open, so the next one gets other files. */
+        private int failures;
+
         Series() {
             try {
                 directory = Files.createTempDirectory(SCRATCH, "slabs");
@@ -105,11 +108,19 @@ final class NodeLife implements Edges {
         }
 
         ServerLife.Outcome live(long seed, @Nullable Consumer<String> tracer) {
-            ServerLife.Outcome outcome =
-                    ServerLife.live(
-                            seed, life -> new NodeLife(life, seed, directory, counts), tracer);
-            counts.merge("events", outcome.events(), Long::sum);
-            return outcome;
+            Path slabs = directory.resolve("after" + failures);
+            unchecked(() -> Files.createDirectories(slabs));
+            try {
+                ServerLife.Outcome outcome =
+                        ServerLife.live(
+                                seed, life -> new NodeLife(life, seed, slabs, counts), tracer);
+                counts.merge("events", outcome.events(), Long::sum);
+                return outcome;
+            } catch (AssertionError | RuntimeException e) {
+                unchecked(() -> ServerLife.delete(slabs));
+                failures++;
+                throw e;
+            }
         }
 
         @Override

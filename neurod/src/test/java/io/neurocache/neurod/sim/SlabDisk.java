@@ -24,7 +24,7 @@ final class SlabDisk {
     private static final int BLOCK_BYTES = 4096;
 
     /** The slab fills its file from the start, and a run stores little. */
-    private static final int USED_BYTES = 1 << 20;
+    private static final int USED_BYTES = 2 << 20;
 
     private static final MemorySegment UNUSED = MemorySegment.ofArray(new byte[BLOCK_BYTES]);
 
