@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,7 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.predict.record.AccessRecord;
 import io.neurocache.predict.record.SampledRecorder;
-import java.net.http.HttpResponse;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EvictionSlowIT {
     private static final int OBJECTS = 260;
     private static final int BYTES = 40_000;
+    private static final int PIPELINED = 16;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     @TempDir Path folder;
 
@@ -166,19 +172,42 @@ class EvictionSlowIT {
         }
     }
 
-    /** Sends random requests and returns how many objects of each route were fetched for them. */
+    /**
+     * Sends random requests and returns how many objects of each route were fetched for them. They
+     * are pipelined, which keeps their order and saves thousands of round trips.
+     */
     private static Map<String, Integer> fetches(NeurodProcess node, SplittableRandom random)
-            throws Exception {
+            throws IOException {
         Map<String, Integer> fetches = new HashMap<>();
-        for (int i = 0; i < 8 * OBJECTS; i++) {
-            String route = random.nextBoolean() ? "/first/" : "/second/";
-            HttpResponse<byte[]> response = node.get(route + random.nextInt(OBJECTS / 2));
-            assertEquals(200, response.statusCode());
-            if (!response.headers().firstValue("Cache-Status").orElse("").contains("; hit")) {
-                fetches.merge(route, 1, Integer::sum);
+        try (Socket socket = new Socket(node.address().getAddress(), node.port())) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            BufferedReader responses =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+            for (int sent = 0; sent < 4 * OBJECTS; sent += PIPELINED) {
+                List<String> routes = new ArrayList<>();
+                StringBuilder requests = new StringBuilder();
+                for (int i = 0; i < PIPELINED; i++) {
+                    routes.add(random.nextBoolean() ? "/first/" : "/second/");
+                    String path = routes.getLast() + random.nextInt(OBJECTS / 2);
+                    requests.append(
+                            "GET %s HTTP/1.1\r\nHost: %s\r\n\r\n"
+                                    .formatted(path, node.uri("/").getAuthority()));
+                }
+                socket.getOutputStream().write(requests.toString().getBytes(ISO_8859_1));
+                for (String route : routes) {
+                    fetches.merge(route, readIsHit(responses) ? 0 : 1, Integer::sum);
+                }
             }
         }
         return fetches;
+    }
+
+    /** Reads the response for an object, and returns whether it was a hit. */
+    private static boolean readIsHit(BufferedReader responses) throws IOException {
+        List<String> head = responses.lines().takeWhile(line -> !line.isEmpty()).toList();
+        assertEquals("HTTP/1.1 200 OK", head.getFirst());
+        assertEquals(BYTES, responses.skip(BYTES));
+        return head.stream().anyMatch(line -> line.matches("(?i)Cache-Status:.*; hit.*"));
     }
 
     private static void overfill(Path data, String policy) throws Exception {
