@@ -25,16 +25,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
                 Pooling.defaults(), Limits.defaults(), Health.defaults(), List.of());
     }
 
-    /** Returns a copy with other connection limits. */
-    public OriginOptions withPooling(Pooling other) {
-        return new OriginOptions(other, limits, health, authorities);
-    }
-
-    /** Returns a copy with other health settings. */
-    public OriginOptions withHealth(Health other) {
-        return new OriginOptions(pooling, limits, other, authorities);
-    }
-
     /** Returns a copy with other files of authorities. */
     public OriginOptions withAuthorities(List<Path> others) {
         return new OriginOptions(pooling, limits, health, others);

@@ -16,21 +16,6 @@ public record PeerOptions(Limits limits, Times times, BackOff backOff) {
         return new PeerOptions(Limits.defaults(), Times.defaults(), BackOff.defaults());
     }
 
-    /** Returns a copy with other limits. */
-    public PeerOptions withLimits(Limits other) {
-        return new PeerOptions(other, times, backOff);
-    }
-
-    /** Returns a copy with other timeouts. */
-    public PeerOptions withTimes(Times other) {
-        return new PeerOptions(limits, other, backOff);
-    }
-
-    /** Returns a copy with another back-off. */
-    public PeerOptions withBackOff(BackOff other) {
-        return new PeerOptions(limits, times, other);
-    }
-
     /**
      * Limits on calls and connections. All numbers apply per event loop.
      *

@@ -80,11 +80,6 @@ final class HealthTracker<A> {
         change(address, old -> new Doubt(old.failures, old.untilNanos, true));
     }
 
-    /** Returns whether the address is tried last at the moment. */
-    boolean isDoubted(A address) {
-        return rank(address, nanoTime.getAsLong()) > 0;
-    }
-
     /** Returns whether the last calls to all addresses failed. */
     boolean areFailing(List<A> addresses) {
         if (doubts.isEmpty()) {

@@ -150,11 +150,6 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         return phase == Phase.IDLE && !isOld && ConnectionPool.isEstablished(channel);
     }
 
-    /** Returns how long the connection may stay idle. */
-    long idleNanos() {
-        return idleNanos;
-    }
-
     /** Closes the connection if it is not reused within its idle time. */
     void closeAfterIdle() {
         silence.start(idleNanos);

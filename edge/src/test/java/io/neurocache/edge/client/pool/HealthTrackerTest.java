@@ -28,11 +28,17 @@ class HealthTrackerTest {
         clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
+    /** Returns whether an address is tried after one that has never failed. */
+    private boolean isAvoided(OriginAddress address) {
+        OriginAddress healthy = new OriginAddress(false, "healthy.example", 80, "");
+        return tracker.order(List.of(address, healthy)).getFirst().equals(healthy);
+    }
+
     /** Returns how many seconds A is avoided after another failure. */
     private int penaltySeconds() {
         tracker.failed(A);
         int seconds = 0;
-        while (tracker.isDoubted(A)) {
+        while (isAvoided(A)) {
             pass(1000);
             seconds++;
         }
@@ -67,7 +73,7 @@ class HealthTrackerTest {
             tracker.failed(A);
         }
         pass(1000);
-        assertFalse(tracker.isDoubted(A));
+        assertFalse(isAvoided(A));
     }
 
     @Test
@@ -76,7 +82,7 @@ class HealthTrackerTest {
         assertEquals(2, penaltySeconds());
         tracker.failed(A);
         tracker.succeeded(A);
-        assertFalse(tracker.isDoubted(A));
+        assertFalse(isAvoided(A));
         assertEquals(1, penaltySeconds());
     }
 
@@ -94,9 +100,9 @@ class HealthTrackerTest {
         tracker.failed(B);
         tracker.succeeded(A);
         assertEquals(List.of(C, B, A), tracker.order(ALL));
-        assertTrue(tracker.isDoubted(A));
+        assertTrue(isAvoided(A));
         tracker.probeSucceeded(A);
-        assertFalse(tracker.isDoubted(A));
+        assertFalse(isAvoided(A));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import java.io.IOException;
@@ -32,14 +33,14 @@ class Http2HostileOriginIT {
     /** The origin has as long again to answer. */
     private static OriginRig pingingAfter(Duration silence) {
         return OriginRig.with(
-                OriginOptions.defaults()
-                        .withHealth(
-                                new OriginOptions.Health(
-                                        Duration.ofMillis(1),
-                                        Duration.ofMillis(1),
-                                        Duration.ofMinutes(1),
-                                        Duration.ofMinutes(1),
-                                        silence)));
+                ClientOptions.with(
+                        OriginOptions.defaults(),
+                        new OriginOptions.Health(
+                                Duration.ofMillis(1),
+                                Duration.ofMillis(1),
+                                Duration.ofMinutes(1),
+                                Duration.ofMinutes(1),
+                                silence)));
     }
 
     @AfterEach

@@ -13,6 +13,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
 import io.neurocache.edge.server.TestServer;
+import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.tls.DevelopmentAuthority;
@@ -100,12 +101,12 @@ class Http2OriginIT {
         Duration minute = Duration.ofMinutes(1);
         OriginGroup group = group(false, Http2.ON);
         Pooling idle = new Pooling(8, 8, 8, minute, brief, minute);
-        try (OriginRig own = OriginRig.with(OriginOptions.defaults().withPooling(idle))) {
+        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), idle))) {
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
             OriginRig.await("its end", () -> origin.server.counters().connectionsOpen() == 0);
         }
         Pooling old = new Pooling(8, 8, 8, minute, minute, Duration.ofNanos(1));
-        try (OriginRig own = OriginRig.with(OriginOptions.defaults().withPooling(old))) {
+        try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), old))) {
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
             assertEquals(2, own.counters().connects.sum());

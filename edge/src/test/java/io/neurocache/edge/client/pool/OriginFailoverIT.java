@@ -13,6 +13,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
@@ -113,14 +114,14 @@ class OriginFailoverIT {
     void triesAFailedAddressLastForAWhile() {
         Duration penalty = Duration.ofMillis(300);
         OriginOptions options =
-                OriginOptions.defaults()
-                        .withHealth(
-                                new OriginOptions.Health(
-                                        penalty,
-                                        penalty,
-                                        Duration.ofSeconds(5),
-                                        penalty,
-                                        Duration.ofSeconds(5)));
+                ClientOptions.with(
+                        OriginOptions.defaults(),
+                        new OriginOptions.Health(
+                                penalty,
+                                penalty,
+                                Duration.ofSeconds(5),
+                                penalty,
+                                Duration.ofSeconds(5)));
         AtomicBoolean broken = new AtomicBoolean(true);
         FakeOrigin.Script script =
                 with -> {
@@ -148,8 +149,9 @@ class OriginFailoverIT {
         Duration often = Duration.ofMillis(50);
         Duration minute = Duration.ofMinutes(1);
         OriginOptions options =
-                OriginOptions.defaults()
-                        .withHealth(new OriginOptions.Health(often, minute, often, minute, minute));
+                ClientOptions.with(
+                        OriginOptions.defaults(),
+                        new OriginOptions.Health(often, minute, often, minute, minute));
         AtomicBoolean well = new AtomicBoolean(false);
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) ->
@@ -185,8 +187,9 @@ class OriginFailoverIT {
         Duration often = Duration.ofMillis(50);
         Duration minute = Duration.ofMinutes(1);
         OriginOptions options =
-                OriginOptions.defaults()
-                        .withHealth(new OriginOptions.Health(often, minute, often, often, minute));
+                ClientOptions.with(
+                        OriginOptions.defaults(),
+                        new OriginOptions.Health(often, minute, often, often, minute));
         AtomicBoolean isUp = new AtomicBoolean(false);
         FakeOrigin.Script script =
                 with -> {

@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginOptions.Pooling;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ class OriginReuseIT {
     private static final Duration LONG = Duration.ofSeconds(20);
 
     private static OriginRig rig(Pooling pooling) {
-        return OriginRig.with(OriginOptions.defaults().withPooling(pooling));
+        return OriginRig.with(ClientOptions.with(OriginOptions.defaults(), pooling));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,15 +50,10 @@ class OriginSharesIT {
     private final Duration minute = Duration.ofMinutes(1);
     private final OriginRig rig =
             OriginRig.with(
-                    OriginOptions.defaults()
-                            .withPooling(
-                                    new OriginOptions.Pooling(
-                                            CONNECTIONS,
-                                            CONNECTIONS,
-                                            QUEUE,
-                                            minute,
-                                            minute,
-                                            minute)));
+                    ClientOptions.with(
+                            OriginOptions.defaults(),
+                            new OriginOptions.Pooling(
+                                    CONNECTIONS, CONNECTIONS, QUEUE, minute, minute, minute)));
     private OriginGroup group = OriginRig.group(origin.address());
 
     @AfterEach

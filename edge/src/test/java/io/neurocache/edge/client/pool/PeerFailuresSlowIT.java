@@ -11,6 +11,7 @@ import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.server.Leaks;
 import io.neurocache.edge.server.Pattern;
 import io.neurocache.edge.server.TestIdentity;
+import io.neurocache.edge.testing.ClientOptions;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -89,10 +90,9 @@ class PeerFailuresSlowIT {
     void reconnectsToAPeerAfterTheBackOff() throws IOException {
         int port = freePort();
         PeerOptions options =
-                PeerRig.patient()
-                        .withBackOff(
-                                new PeerOptions.BackOff(
-                                        Duration.ofMillis(50), Duration.ofMillis(50)));
+                ClientOptions.with(
+                        PeerRig.patient(),
+                        new PeerOptions.BackOff(Duration.ofMillis(50), Duration.ofMillis(50)));
         try (PeerRig rig = PeerRig.with(options)) {
             rig.fetch(at(port)).get("/bytes/1").await().failure();
             try (TestPeer back = new TestPeer(port, options1 -> options1)) {
@@ -259,10 +259,10 @@ class PeerFailuresSlowIT {
         try (TestPeer peer = new TestPeer();
                 PeerRig rig =
                         PeerRig.with(
-                                PeerRig.patient()
-                                        .withTimes(
-                                                new PeerOptions.Times(
-                                                        LONG, LONG, LONG, LONG, LONG, SHORT)))) {
+                                ClientOptions.with(
+                                        PeerRig.patient(),
+                                        new PeerOptions.Times(
+                                                LONG, LONG, LONG, LONG, LONG, SHORT)))) {
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
             PeerRig.await("the close", () -> peer.server.counters().connectionsOpen() == 0);
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
@@ -272,7 +272,8 @@ class PeerFailuresSlowIT {
 
     @Test
     void closesAnIdleConnectionForAnotherPeer() {
-        PeerOptions one = PeerRig.patient().withLimits(new PeerOptions.Limits(100, 100, 1));
+        PeerOptions one =
+                ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(100, 100, 1));
         try (TestPeer first = new TestPeer();
                 TestPeer second = new TestPeer();
                 PeerRig rig = PeerRig.with(one)) {
@@ -288,7 +289,8 @@ class PeerFailuresSlowIT {
 
     @Test
     void makesNoCallsAfterACancelWhileWaiting() {
-        PeerOptions narrow = PeerRig.patient().withLimits(new PeerOptions.Limits(1, 10, 1));
+        PeerOptions narrow =
+                ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(1, 10, 1));
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             PeerFetch connecting = rig.fetch(peer.address());
@@ -310,7 +312,7 @@ class PeerFailuresSlowIT {
 
     @Test
     void rejectsCallsAboveTheQueueLimit() {
-        PeerOptions narrow = PeerRig.patient().withLimits(new PeerOptions.Limits(1, 1, 1));
+        PeerOptions narrow = ClientOptions.with(PeerRig.patient(), new PeerOptions.Limits(1, 1, 1));
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             PeerFetch held = rig.fetch(peer.address()).get("/held");
@@ -325,18 +327,18 @@ class PeerFailuresSlowIT {
     }
 
     private static PeerOptions connectingWithin(Duration connect) {
-        return PeerRig.patient()
-                .withTimes(new PeerOptions.Times(connect, LONG, LONG, LONG, LONG, LONG));
+        return ClientOptions.with(
+                PeerRig.patient(), new PeerOptions.Times(connect, LONG, LONG, LONG, LONG, LONG));
     }
 
     private static PeerOptions withSilenceTimeout(Duration silence) {
-        return PeerRig.patient()
-                .withTimes(new PeerOptions.Times(LONG, LONG, LONG, LONG, silence, LONG));
+        return ClientOptions.with(
+                PeerRig.patient(), new PeerOptions.Times(LONG, LONG, LONG, LONG, silence, LONG));
     }
 
     private static PeerOptions waiting(Duration head, Duration stall) {
-        return PeerRig.patient()
-                .withTimes(new PeerOptions.Times(LONG, LONG, head, stall, LONG, LONG));
+        return ClientOptions.with(
+                PeerRig.patient(), new PeerOptions.Times(LONG, LONG, head, stall, LONG, LONG));
     }
 
     private static PeerAddress at(int port) {

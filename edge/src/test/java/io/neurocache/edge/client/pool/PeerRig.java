@@ -7,6 +7,7 @@ import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.IoThreads;
+import io.neurocache.edge.testing.ClientOptions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +46,9 @@ public final class PeerRig implements AutoCloseable {
     static PeerOptions patient() {
         Duration wait = Duration.ofSeconds(60);
         Duration silence = Duration.ofSeconds(5);
-        return PeerOptions.defaults()
-                .withTimes(new PeerOptions.Times(wait, wait, wait, wait, silence, wait));
+        return ClientOptions.with(
+                PeerOptions.defaults(),
+                new PeerOptions.Times(wait, wait, wait, wait, silence, wait));
     }
 
     public static RequestHead get(String target, String... fields) {

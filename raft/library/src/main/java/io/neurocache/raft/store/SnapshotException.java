@@ -7,11 +7,6 @@ public final class SnapshotException extends IOException {
     private static final long serialVersionUID = 1;
 
     /** Creates an exception; the message says what is damaged. */
-    public SnapshotException(String message) {
-        super(message);
-    }
-
-    /** Creates an exception; the message says what is damaged. */
     public SnapshotException(String message, Throwable cause) {
         super(message, cause);
     }
