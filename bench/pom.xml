@@ -143,6 +143,31 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- UnusedMethodsTest also reads the classes of the trainer, so that is built first. -->
+    <profile>
+      <id>full</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.neurocache</groupId>
+          <artifactId>trainer</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <trainer.built>true</trainer.built>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- -Djmh=ARGUMENTS runs JMH with them. -->
     <profile>
       <id>jmh</id>
