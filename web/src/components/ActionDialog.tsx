@@ -7,7 +7,7 @@ import { useDashboard } from "../store/hooks";
 import { Command } from "./CopyButton";
 import { Modal } from "./Modal";
 
-/** Asks for confirmation of an action, and shows its effect and the equivalent command. */
+/** Prompts for confirmation of an action, and shows its effect and the equivalent command. */
 export function ActionDialog({ action, onClose }: { action: Action | null; onClose: () => void }) {
     return (
         <Modal isOpen={action !== null} title={action?.title ?? ""} onClose={onClose}>

@@ -9,7 +9,7 @@ import { StatusSign } from "./StatusSign";
 
 interface ProblemsProps {
     problems: readonly ShownProblem[];
-    /** The key of a URL that fails; null if there is none. */
+    /** The key of a URL that fails, or null. */
     failing: string | null;
     /** Null if there was none in the loaded events. */
     lastEndedAt: number | null;

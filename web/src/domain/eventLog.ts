@@ -91,7 +91,7 @@ export class EventLog {
         return state;
     }
 
-    /** Returns the index of the last event with an id up to `seq`, or 0 if there is none. */
+    /** Returns the index of the last event with an id up to `seq`, or 0 if all are later. */
     indexOf(seq: number): number {
         let low = 0;
         let high = this.list.length;

@@ -7,7 +7,7 @@ const DAY_MS = 86_400_000;
 export interface FirstSteps {
     hasRequest: boolean;
     hasHit: boolean;
-    /** Whether the cluster is so new that nobody can have used it before. */
+    /** Whether the cluster is so new that no client can have used it before. */
     isNew: boolean;
 }
 

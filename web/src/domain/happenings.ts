@@ -5,7 +5,7 @@ import { type Happening, originChanges } from "./originChanges";
 
 const GROUP_MS = 600_000;
 
-/** Problems of which other events and the health of origins tell, too. */
+/** Problems that other events and the health of origins report, too. */
 const TOLD_OTHERWISE = /^(origin-failing|visitor-errors|node-down|no-leader|reload-failed)/;
 
 /** Returns what happened up to a position of the log, newest first. Repetitions are counted. */

@@ -4,7 +4,7 @@ import { type OriginRow, originRows } from "./traffic";
 
 export type HappeningKind = "leader" | "purge" | "deploy" | "down" | "up" | "change" | "warning";
 
-/** Something that an operator wants to know, told in a few words. */
+/** Something that an operator wants to know, in a short phrase. */
 export interface Happening {
     kind: HappeningKind;
     text: string;
@@ -17,7 +17,7 @@ export interface Happening {
     times: number;
 }
 
-/** Finds when origins began to fail and answered again, as the edges report it, oldest first. */
+/** Finds when origins began to fail and recovered, as the edges report it, oldest first. */
 export function originChanges(events: readonly WireEvent[], end: number): Happening[] {
     const changes: Happening[] = [];
     /** For each origin the nodes for which it fails. */

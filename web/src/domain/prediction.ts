@@ -49,7 +49,7 @@ function savedMs(latest: readonly (Metrics | null)[]): number | null {
     return known.length === 0 ? null : Math.max(0, Math.min(...known));
 }
 
-/** Prefetched objects that clients requested, and those that nobody wanted. */
+/** Prefetched objects that clients requested, and those that no client wanted. */
 export function prefetchCounts(metrics: Metrics): readonly number[] | null {
     const used = metric(metrics, "predict.prefetch_hits");
     return used === null ? null : [used, metric(metrics, "predict.prefetch_unused") ?? 0];

@@ -13,7 +13,7 @@ export function globMatches(pattern: string, key: string): boolean {
     return new RegExp(`^${source}$`, "s").test(key);
 }
 
-/** Matches a part of a URL, in which `*` stands for anything. */
+/** Matches a part of a URL, in which `*` matches anything. */
 export function urlMatches(search: string, url: string): boolean {
     const parts = search.trim().toLowerCase().split("*");
     let from = 0;

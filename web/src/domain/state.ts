@@ -63,7 +63,7 @@ export interface Link {
 }
 
 export interface ClusterState {
-    /** Id of the last event in this state; 0 if there is none. */
+    /** Id of the last event in this state; 0 if it has no events. */
     seq: number;
     t: number;
     /** The node that serves the journal; 0 if unknown. */

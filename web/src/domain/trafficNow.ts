@@ -17,7 +17,7 @@ import {
     sumOf,
 } from "./traffic";
 
-/** Requests to an origin per second. `ok` includes all that it answered without an error. */
+/** Requests to an origin per second. `ok` includes all that it served without an error. */
 export interface Calls {
     ok: number;
     errors: number;
@@ -55,7 +55,7 @@ export interface Traffic {
     total: number;
     /** The number of requests in the window. */
     requests: number;
-    /** Objects fetched before anybody asked for them, per second. */
+    /** Objects fetched before a client requested them, per second. */
     prefetches: number;
     /** Whether any node has reported twice, so that there are rates. */
     isKnown: boolean;

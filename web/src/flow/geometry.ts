@@ -196,7 +196,7 @@ export function inboundBands(scene: Scene, layout: Layout): Band[] {
     return bands;
 }
 
-/** From the edges to the origins: what was answered, and what failed. */
+/** From the edges to the origins: what was served, and what failed. */
 export function outboundBands(scene: Scene, layout: Layout): Band[] {
     const { scale } = layout;
     const ends = scene.origins.map((origin, k) => {

@@ -11,7 +11,7 @@ export const PREFETCH_SECONDS = 2.6;
 const STREAKS = 1 / 2.2;
 const MOST_STREAKS_AT = 500;
 
-/** An object on its way from an origin to an edge before anybody asked for it. */
+/** An object on its way from an origin to an edge before a client requested it. */
 export interface Prefetch {
     edge: number;
     origin: string;

@@ -125,7 +125,7 @@ function SendRequest({ url, onResponse }: SendRequestProps) {
     const [failure, setFailure] = useState("");
     const send = async () => {
         const begin = performance.now();
-        // The browser's own cache must not answer, nor tell the edge to ask the origin again.
+        // The browser's own cache must not respond, nor make the edge ask the origin again.
         const headers = { "cache-control": "max-age=86400", pragma: "none" };
         const response = await fetch(url, { cache: "no-store", headers }).catch(() => null);
         const ms = millis(performance.now() - begin);

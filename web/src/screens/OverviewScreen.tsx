@@ -33,7 +33,7 @@ export function OverviewScreen() {
     const [step, setStep] = useState<"none" | "first" | "skipped">("none");
     const { isNew, hasHit } = firstSteps(state);
     const isFirst = isLoaded && source.kind === "live" && isLive && isNew && !hasHit;
-    // After the first hit, the steps stay until the user goes on.
+    // After the first hit, the steps stay until the user continues.
     useEffect(() => {
         if (isFirst) setStep((before) => (before === "none" ? "first" : before));
     }, [isFirst]);

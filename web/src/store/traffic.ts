@@ -117,7 +117,7 @@ function useHistory(t: number, windowMs: number): History {
         let isCurrent = true;
         const from = to - windowMs - refreshMs;
         void call(`/metrics/history?from=${from}&to=${to}`).then((outcome) => {
-            // Without an answer, the chart shows the loaded events.
+            // Without a response, the chart shows the loaded events.
             if (isCurrent && outcome.ok) setHistory(readHistory(outcome.value));
         });
         return () => {

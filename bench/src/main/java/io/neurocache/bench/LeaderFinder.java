@@ -23,7 +23,7 @@ final class LeaderFinder {
     /**
      * Waits for a leader and returns its address.
      *
-     * @throws IOException if there is none within 30 s
+     * @throws IOException if no leader is elected within 30 s
      */
     static InetSocketAddress leaderOf(List<InetSocketAddress> servers)
             throws IOException, InterruptedException {

@@ -178,7 +178,7 @@ public final class Edge extends EdgeCore {
      * Binds the public listeners of the sites. On them all paths belong to the sites, so that
      * operations are only available at {@link #address()}. The edge must be listening.
      *
-     * @param challenges answers those of certificate authorities
+     * @param challenges responds to the challenges of certificate authorities
      * @return the bound addresses, such as {@code https://0.0.0.0:443}
      * @throws IOException when a port cannot be bound; then none of them is
      */

@@ -259,7 +259,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     /**
-     * Adds hits to what {@link #explain} returns. Somebody who counts them anyway should call this
+     * Adds hits to what {@link #explain} returns. A caller that counts them anyway should call this
      * a few times a second.
      */
     public void addHits(String key, int count) {

@@ -94,7 +94,8 @@ final class SiteHandler implements ExchangeHandler {
     }
 
     /**
-     * Answers a challenge to this node. Others are for an ACME client on the application's server.
+     * Responds to a challenge to this node. Others are for an ACME client on the application's
+     * server.
      */
     private void handleChallenge(Exchange exchange, Site site) {
         RequestHead request = exchange.request();

@@ -60,7 +60,7 @@ final class SimulatedSite {
         return troubled.contains(path);
     }
 
-    /** What an origin sends. The body is empty if there is none. */
+    /** What an origin sends. The body is empty if it sends no body. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Response(ResponseHead head, byte[] body, boolean hasLength, boolean isStorable) {}
 

@@ -59,7 +59,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
         this.endings = endings;
     }
 
-    /** Lets one call make progress or fail. Returns false if there is none. */
+    /** Lets one call make progress or fail. Returns false if no call is open. */
     boolean step(boolean mayFail) {
         List<Call> open = calls.stream().filter(call -> !call.isPaused).toList();
         if (open.isEmpty()) {

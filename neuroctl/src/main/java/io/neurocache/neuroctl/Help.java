@@ -143,7 +143,7 @@ final class Help {
         return "%-24s %s".formatted(Commands.name(type), Commands.about(type).header()[0]);
     }
 
-    /** Returns indented lines under a heading; nothing if there are none. */
+    /** Returns indented lines under a heading; nothing if the list is empty. */
     private static String block(String heading, Stream<String> lines) {
         String text = lines.map(line -> "  " + line + "\n").collect(Collectors.joining());
         return text.isEmpty() ? "" : "\n" + heading + ":\n" + text;

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * open the data directory -> token -> certificate -> {@link Node} -> ready
- *   the log changes the cluster's origins.yaml or certificates
- *                use them. A new node opens its sites only after that, at its first lease
+ *   a log entry  that changes the cluster's origins.yaml or certificates: use them. A new node
+ *                opens its sites only when it has them, at its first lease
  *   SIGHUP, or POST /admin/reload
  *                reload origins.yaml, the certificate, and the Raft port's secret and certificate;
  *                all or nothing
@@ -89,6 +89,7 @@ public final class Daemon {
 
     private enum Request {
         RELOAD,
+        /** Only wakes the main thread, which then applies the cluster's configuration. */
         UPDATE,
         STOP
     }

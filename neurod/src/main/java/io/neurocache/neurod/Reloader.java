@@ -204,7 +204,7 @@ final class Reloader {
 
     /**
      * Returns which file of this node has other content than the one that all nodes use, for
-     * operators who expect a reload to read it; empty if there is none.
+     * operators who expect a reload to read it; empty if no file differs.
      */
     private String ignoredChanges() throws IOException {
         @Nullable Path own = settings.originsFile();

@@ -131,7 +131,7 @@ final class Descriptors {
         return handle(state, id);
     }
 
-    /** Retains a published object by its id; returns {@link Slab#NONE} if there is none. */
+    /** Retains a published object by its id; returns {@link Slab#NONE} if the id is not in use. */
     long tryRetainLive(int id) {
         long at = offset(id) + STATE;
         while (true) {
@@ -332,7 +332,7 @@ final class Descriptors {
         return mappedMemory.getLong(offset + TIMES) >>> 16;
     }
 
-    /** Returns the offset of the head slot; 0 if there is none yet. */
+    /** Returns the offset of the head slot; 0 if it is not allocated yet. */
     long head(long offset) {
         return (mappedMemory.getLong(offset + HEAD) & ~KEPT) >>> 24 << HEAD_UNIT_SHIFT;
     }

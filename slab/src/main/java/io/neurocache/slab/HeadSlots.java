@@ -182,7 +182,7 @@ final class HeadSlots {
         mappedMemory.putLong(slot, id);
     }
 
-    /** Returns the id in a slot's header; 0 if there is none. */
+    /** Returns the id in a slot's header, or 0 if absent. */
     int owner(long slot) {
         long header = mappedMemory.getLong(slot);
         return header > 0 && header <= Integer.MAX_VALUE ? (int) header : 0;

@@ -62,7 +62,7 @@ final class Index {
         return capacity;
     }
 
-    /** Finds and retains the object of a key; returns {@link Slab#NONE} if there is none. */
+    /** Finds and retains the object of a key; returns {@link Slab#NONE} if it is absent. */
     long acquire(byte[] key, long hashLow) {
         int tag = tag(hashLow);
         long bucket = home(hashLow);

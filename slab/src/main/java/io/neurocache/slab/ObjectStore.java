@@ -351,7 +351,7 @@ final class ObjectStore {
         descriptors.publish(handle);
     }
 
-    /** Removes the current object of a key; returns false if there is none. */
+    /** Removes the current object of a key; returns false if it is absent. */
     boolean remove(byte[] key) {
         long low = hash.low(key);
         long old;

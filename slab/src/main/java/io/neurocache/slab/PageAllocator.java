@@ -24,7 +24,7 @@ import io.neurocache.base.InvariantViolation;
  * pending reservations, and there is always a free bit for each reservation. A scan can miss it
  * only if other threads claim and free bits concurrently, so retrying is lock-free.
  *
- * <p><b>No lost page.</b> The hint rows tell which pages may have free slots. {@link PageHints}
+ * <p><b>No lost page.</b> The hint rows record which pages may have free slots. {@link PageHints}
  * explains why a set hint may be wrong and a missing one is repaired.
  *
  * <p>Descriptor pages keep their type until the next open, even if they are empty. A reader may
@@ -35,7 +35,7 @@ import io.neurocache.base.InvariantViolation;
  * <p>Safe from any thread.
  */
 final class PageAllocator {
-    /** Stands for no slot. Offset 0 is the superblock. */
+    /** Represents no slot. Offset 0 is the superblock. */
     static final long NONE = 0;
 
     /** The state of a page that is being zeroed for descriptors. */

@@ -25,7 +25,7 @@ import java.util.function.LongConsumer;
  * cost a few cache misses.
  */
 public final class Slab implements AutoCloseable {
-    /** The handle that stands for no object. */
+    /** The handle that refers to no object. */
     public static final long NONE = 0;
 
     /** The number of longs per object that the eviction policy can use. */
@@ -321,7 +321,7 @@ public final class Slab implements AutoCloseable {
         store.descriptors.policyWord(id, word, value);
     }
 
-    /** Removes the current object of a key; returns false if there is none. */
+    /** Removes the current object of a key; returns false if it is absent. */
     public boolean remove(byte[] key) {
         return store.remove(key);
     }
@@ -333,7 +333,7 @@ public final class Slab implements AutoCloseable {
         return store.remove(handle);
     }
 
-    /** Removes the object with this id; returns false if there is none in the index. */
+    /** Removes the object with this id; returns false if it is not in the index. */
     public boolean removeById(int id) {
         return store.removeById(id);
     }
@@ -414,7 +414,7 @@ public final class Slab implements AutoCloseable {
 
     /**
      * Returns a hash of a key, which stays the same as long as the file exists. Without the file,
-     * nobody can tell which keys have the same hash.
+     * an attacker cannot know which keys have the same hash.
      */
     public long keyHash(byte[] key) {
         return store.hash.low(key);

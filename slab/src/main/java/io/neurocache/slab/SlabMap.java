@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param pageBytes the size of a page
  * @param pages the number of data pages
- * @param occupied for each cell, which stands for a group of adjacent pages, the used part, from 0
+ * @param occupied for each cell, which represents a group of adjacent pages, the used part, from 0
  *     to 255
  * @param slotBytes for each cell, the slot size of its pages; 0 if they are unassigned, -1 if they
  *     have several sizes

@@ -88,7 +88,7 @@ final class TestSlab {
         return meta;
     }
 
-    /** Returns the verified body of a key's current object; empty if there is none. */
+    /** Returns the verified body of a key's current object, if any. */
     static java.util.Optional<byte[]> get(Slab slab, byte[] key) {
         long handle = slab.acquire(key);
         if (handle == Slab.NONE) {

@@ -1,5 +1,5 @@
 /**
- * JMH benchmarks, one class for each question. They are test code, because they use the rigs of the
+ * JMH benchmarks, one class for each topic. They are test code, because they use the rigs of the
  * tests and must not count as callers of the product.
  *
  * <pre>

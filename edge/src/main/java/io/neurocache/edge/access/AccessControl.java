@@ -105,7 +105,7 @@ public final class AccessControl {
         return new AccessControl(new AccessTokens(token), sessions, trustsLoopback);
     }
 
-    /** Returns one with the same tokens, for listeners where everybody needs one. */
+    /** Returns one with the same tokens, for listeners where every client needs one. */
     public AccessControl withoutLoopback() {
         return new AccessControl(tokens, new BrowserSessions(browserSessions.clock()), false);
     }
@@ -175,7 +175,7 @@ public final class AccessControl {
         return secret != null && tokens.find(secret) != null;
     }
 
-    /** Returns the token that stands for a request, as {@link AccessTokens#find} does. */
+    /** Returns the token that authorizes a request, as {@link AccessTokens#find} does. */
     private @Nullable String identify(RequestHead request, BooleanSupplier isOwnUser) {
         // What a browser sends by itself does not show that its user wants this write.
         boolean isOwnPage = request.isRead() || !hasForeignOrigin(request);

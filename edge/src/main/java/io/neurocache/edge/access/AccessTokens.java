@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * which it knows only the hashes.
  */
 public final class AccessTokens {
-    /** Stands for the node's own token. */
+    /** Represents the node's own token. */
     static final String OWN = "";
 
-    /** Stands for a token that is not valid any more. */
+    /** Represents a token that is not valid any more. */
     static final String REVOKED = "revoked";
 
     private final AccessToken own;
@@ -59,7 +59,7 @@ public final class AccessTokens {
         if (secret.length() > AccessToken.MAX_CHARS) {
             return null;
         }
-        // The time that a look-up takes depends on the hash, which tells nothing about the secret.
+        // The time that a lookup takes depends on the hash, which reveals nothing about the secret.
         String hash = sha256(secret);
         return shared.containsKey(hash) ? hash : null;
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * only for credentials that have not passed yet; those that have are remembered as a keyed SHA-256.
  *
  * <p>The next password is one of the client that has had the fewest checked since the queue was
- * last empty. A client that guesses therefore waits behind all who log in.
+ * last empty. A client that guesses therefore waits for all who log in.
  *
  * <p>Safe from any thread; does not wait for a hash.
  */
@@ -51,7 +51,7 @@ public final class PasswordCheck implements AutoCloseable {
     public enum Result {
         /** The password is right. */
         PASSED,
-        /** The user or the password is wrong, or there is none. */
+        /** The user or the password is wrong, or missing. */
         FAILED,
         /** Too many passwords are waiting to be checked, and most of them are this client's. */
         OVERLOADED
@@ -98,7 +98,7 @@ public final class PasswordCheck implements AutoCloseable {
         }
         String user = new String(credentials, 0, colon, StandardCharsets.UTF_8);
         String known = users.get(user);
-        // An unknown user takes as long as a wrong password, so that nobody can probe for names.
+        // An unknown user takes as long as a wrong password, so names cannot be probed.
         String hash = known == null ? users.values().iterator().next() : known;
         String proof = proof(hash, credentials);
         if (known != null && passed.contains(proof)) {

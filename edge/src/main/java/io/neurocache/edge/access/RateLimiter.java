@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * <p>It needs 512 KiB, however many clients there are: each limit of each address has one word in a
  * hash table. A word holds 20 bits that identify the client, and the time until which its requests
  * use up the limit, in units of 16 µs. If more than about 60,000 clients are active, some are
- * forgotten early and may send more. IPv6 clients count by their /64 network.
+ * dropped early and may send more. IPv6 clients count by their /64 network.
  *
  * <p>Safe from any thread; does not block.
  */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Sends a body from the slab as fast as its client reads it. Writes while the exchange is writable,
  * then waits until it is again. A body that is still being received is followed as it grows.
  *
- * <p>The object cannot be evicted meanwhile, so a client that takes long is charged for it ({@link
- * Pins}). That ends with the exchange, when the last bytes may still be queued. These are copied,
- * or a few unread bytes would pin a large object.
+ * <p>The object cannot be evicted in the meantime, so a client that takes long is charged for it
+ * ({@link Pins}). That ends with the exchange, when the last bytes may still be queued. These are
+ * copied, or a few unread bytes would pin a large object.
  *
  * <p>Confined to the exchange's event loop.
  */

@@ -203,7 +203,7 @@ public record CacheRequest(
                 instanceof StaleIfError.ServeStale;
     }
 
-    /** Returns what the route asks for once stored responses may no longer be served. */
+    /** Returns what the route prescribes once stored responses may no longer be served. */
     HitDecision.LeaseRule withoutLease() {
         return route == null || route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL
                 ? HitDecision.LeaseRule.FAIL

@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
  *            overtaken by a sweep or a new lease      LOOKING
  *            no lease, or only-if-cached              DONE: an error
  * LOCATING   the upload is staged here and confirmed  DONE: the next lookup checks and serves it
- *            listed elsewhere, or there is none       WAITING, or DONE: relayed, or 404
- *            the catalog cannot tell                  DONE: the next lookup, after a pause
+ *            listed elsewhere, or it has no origin    WAITING, or DONE: relayed, or 404
+ *            the catalog is uncertain                 DONE: the next lookup, after a pause
  * WAITING    the fill has a response                  DONE: served or relayed
  *            the response is purged, or for others    DONE: the next lookup
  *            it is another variant                    WAITING, for another fill
@@ -561,7 +561,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             return;
         }
         if (request.peer() != null) {
-            // It could not tell that a soft purge has made the response stale.
+            // It could not detect that a soft purge has made the response stale.
             finish(() -> cache.responses.unavailable(exchange, "The origin has failed."));
             return;
         }

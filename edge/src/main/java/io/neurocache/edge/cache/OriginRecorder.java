@@ -74,8 +74,8 @@ final class OriginRecorder {
     }
 
     /**
-     * Returns why a response could not be stored although nobody tried; null if it could, as if a
-     * client asks for a part of a large file.
+     * Returns why a response could not be stored although no fetch tried; null if it could, as if a
+     * client requests a part of a large file.
      */
     private Storability.@Nullable Reason reasonOf(
             Exchange exchange, CacheRequest cacheRequest, ResponseHead response) {

@@ -150,7 +150,7 @@ public final class Prefetcher {
                 : CacheRequest.ofKey(routes, request, name, 0);
     }
 
-    /** Returns the route of an object; null if there is none. */
+    /** Returns the route of an object; null if no route matches. */
     static @Nullable Route route(String name, Routes routes) {
         RequestHead request = request(name);
         return request == null ? null : cacheRequest(name, request, routes).route();
@@ -158,7 +158,7 @@ public final class Prefetcher {
 
     /**
      * Returns the request that a client would send; null if the name is invalid, or if it does not
-     * tell how to meet the conditions of a route.
+     * reveal how to meet the conditions of a route.
      */
     private static @Nullable RequestHead request(String name) {
 

@@ -111,8 +111,8 @@ public final class StoredObjectInspector implements CacheInspector {
     }
 
     /**
-     * Finds a stored response to be validated; null if there is none. It may have been purged. End
-     * with {@link #release}.
+     * Finds a stored response to be validated; null if nothing is stored. It may have been purged.
+     * End with {@link #release}.
      */
     @Nullable StaleResponse acquireStale(CacheRequest request) {
         long handle = acquire(request.key(), request.routeIdentity());

@@ -58,7 +58,7 @@ public final class UrlExplainer {
                             + lastHost
                             + text;
         }
-        // Of several meanings, the one that visitors use tells most.
+        // Of several meanings, the one that visitors use is the most informative.
         Comparator<UrlReport> order =
                 Comparator.comparing((UrlReport report) -> report.copy() == null)
                         .thenComparing(report -> report.route() == null)

@@ -16,7 +16,7 @@ public interface ObjectCatalog {
     int MAX_BATCH = 1000;
 
     /**
-     * Looks up objects in this node's copy of the catalog, which may lag behind.
+     * Looks up objects in this node's copy of the catalog, which may be out of date.
      *
      * @param keys at most {@link #MAX_BATCH}
      * @param callback gets the listed objects, in the order of the keys; none if the catalog is

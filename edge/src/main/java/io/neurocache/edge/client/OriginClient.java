@@ -13,7 +13,8 @@ public interface OriginClient {
      * @param head the request without connection-specific fields. Framing and connection handling
      *     are added here. {@code Host} is its authority, or the address that gets the request if
      *     that is empty
-     * @param bodyLength length of the body in bytes; 0 if there is none, -1 for a chunked body
+     * @param bodyLength length of the body in bytes; 0 if the request has no body, -1 for a chunked
+     *     body
      * @param caller whose share of the connections the request uses
      * @throws IllegalArgumentException when the request contains a character that could split a
      *     line or the request line, or when {@code loop} does not belong to the client or is not

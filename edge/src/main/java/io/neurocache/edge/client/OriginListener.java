@@ -17,7 +17,7 @@ public interface OriginListener {
      * The status and header fields of the final response, already validated. Hop-by-hop fields are
      * still present.
      *
-     * @param bodyLength the length of the body in bytes; -1 if unknown, 0 if there is none
+     * @param bodyLength the length of the body in bytes; -1 if unknown, 0 if there is no body
      */
     void head(ResponseHead head, long bodyLength);
 

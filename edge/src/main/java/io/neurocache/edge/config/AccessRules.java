@@ -44,7 +44,7 @@ public record AccessRules(
      *
      * @param requests from 1 to {@link #MAX_REQUESTS}, in one burst or spread over the period
      * @param period from 1 s to {@link #MAX_PERIOD}
-     * @param id tells the limits of different rules apart
+     * @param id distinguishes the limits of different rules
      */
     public record RateLimit(int requests, Duration period, int id) {
         /** The maximum number of requests per period. */

@@ -34,7 +34,7 @@ final class Combination {
 
     private final List<Matched> matched;
 
-    /** The rule that names the origins; null if there is none. */
+    /** The rule that names the origins; null if no rule does. */
     private final @Nullable Rule ofOrigin;
 
     /** A rule, and how surely it matches. */
@@ -176,9 +176,7 @@ final class Combination {
                 && (ofOrigin == null || !own.equals(ofOrigin.find(RouteKey.ORIGIN)));
     }
 
-    /**
-     * Returns a rule itself, or for the keys of a preset the rule before them, which asks for it.
-     */
+    /** Returns a rule itself, or for the keys of a preset the rule before them, which names it. */
     private Rule owner(Rule rule) {
         for (int index = 1; index < matched.size() && !rule.source().preset().isEmpty(); index++) {
             if (matched.get(index).rule.equals(rule)) {

@@ -80,7 +80,7 @@ public final class Conditions {
         return host;
     }
 
-    /** Returns whether there are none. */
+    /** Returns whether the set is empty. */
     public boolean isEmpty() {
         return host.isEmpty() && list.isEmpty();
     }
@@ -119,7 +119,7 @@ public final class Conditions {
         return (host.isEmpty() || host.equals(other.host)) && other.list.containsAll(list);
     }
 
-    /** Returns a text that tells conditions apart, and so may have secrets. */
+    /** Returns a text that distinguishes conditions, and so may have secrets. */
     String withValues() {
         return this
                 + list.stream()

@@ -32,7 +32,7 @@ final class GlobAutomaton {
 
     private static final int SKIP_STATES = 3;
 
-    /** Stands for all characters beyond the tables, if the pattern names none of them. */
+    /** Represents all characters beyond the tables, if the pattern names none of them. */
     private static final int OTHER = TABLE_CHARS;
 
     /** Servers such as PHP and CGI replace these by an underscore in names. */
@@ -180,8 +180,8 @@ final class GlobAutomaton {
     }
 
     /**
-     * Returns the code point at {@code index}; a surrogate pair cut off by {@code end} counts as
-     * its first half.
+     * Returns the code point at {@code index}; a surrogate pair split by {@code end} counts as its
+     * first half.
      */
     private static int codePoint(CharSequence text, int index, int end) {
         char first = text.charAt(index);

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by host name. An exact name wins over a wildcard: {@code *.example.com} stands for one
- * label before {@code example.com}, not for the bare domain.
+ * Values by host name. An exact name wins over a wildcard: {@code *.example.com} matches one label
+ * before {@code example.com}, not for the bare domain.
  *
  * <p>Immutable.
  */
@@ -59,7 +59,7 @@ public final class HostMap<T> {
         return colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
     }
 
-    /** Returns whether a host is a name, which TLS clients can ask for, and not an address. */
+    /** Returns whether a host is a name, which TLS clients can send, and not an address. */
     public static boolean isName(String host) {
         return !host.startsWith("[") && !HostPort.isLiteralAddress(host);
     }

@@ -278,7 +278,7 @@ public final class RouteKey<T> {
     private Scope scope = Scope.ANY;
     private boolean addsUp;
 
-    /** Reads a value; returns null if there is none. */
+    /** Reads a value; returns null if it is absent. */
     private interface Reader<T> {
         @Nullable T read(Mapping from, String key, Glob path);
     }

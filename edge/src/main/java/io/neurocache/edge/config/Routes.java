@@ -214,7 +214,7 @@ public final class Routes {
      * Returns the route of a request, or null if no rule gives it an origin or a redirect. Takes
      * linear time, and does not allocate for ordinary requests and patterns of up to 64 states.
      *
-     * @param host the value of the Host header, with or without a port; empty if there is none, and
+     * @param host the value of the Host header, with or without a port; empty if it is absent, and
      *     for an object under /cache/
      * @param path of the page, or the key of the object
      */

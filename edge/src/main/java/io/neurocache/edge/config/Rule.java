@@ -32,7 +32,7 @@ public final class Rule {
      * Where a rule is defined.
      *
      * @param line in origins.yaml, counted from 1; 0 if it is unknown
-     * @param preset the name of the preset that this line asks for; empty for a rule of the file
+     * @param preset the name of the preset that this line selects; empty for a rule of the file
      * @param isSite whether the rule has the keys of a whole site
      */
     public record Source(int line, String preset, boolean isSite) {

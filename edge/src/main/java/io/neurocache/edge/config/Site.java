@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * A site of origins.yaml: its hosts, and the rules that only requests for them use.
  *
- * @param hosts at least one, in lower case; {@code *.example.com} stands for one label
+ * @param hosts at least one, in lower case; {@code *.example.com} matches one label
  * @param servesHttp whether http requests are served; otherwise they are redirected to https
  * @param needsClientCertificate whether only clients with a certificate are served
  * @param rules in their order of precedence; one of them matches every request

@@ -15,7 +15,7 @@ public record UrlChange(String start, String to, boolean keepsRest) {
     private static final String REST = "**";
 
     /**
-     * Creates the change for a route. {@code **} at the end of the new path stands for what the
+     * Creates the change for a route. {@code **} at the end of the new path is replaced by what the
      * {@code **} at the end of the route's path matched, and for the query.
      *
      * @throws IllegalArgumentException when the path has other wildcards

@@ -56,7 +56,7 @@ public interface RequestRecord {
     /** Returns why the cache could not serve the request; null if it did or was not asked. */
     @Nullable MissReason missReason();
 
-    /** Returns the route of the request; null if there is none. */
+    /** Returns the route of the request; null if no route matches. */
     @Nullable Route route();
 
     /** Returns the upstream that was asked last, as {@code host:port}; empty for none. */

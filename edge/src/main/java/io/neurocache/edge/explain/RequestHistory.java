@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The last requests for the {@value #MAX_KEYS} most requested keys, and what their origins sent.
  *
  * <p>Hits are counted elsewhere anyway and are added a few times a second ({@link #addHits}), so a
- * hit pays nothing for this. All other requests are added when their response begins. So hits may
+ * hit does no work for this. All other requests are added when their response begins. So hits may
  * appear up to a quarter of a second late among them.
  *
  * <p>Keys are kept as hashes, in buckets of a few entries. A new key replaces the least requested
@@ -30,7 +30,7 @@ public final class RequestHistory {
 
     private static final int BUCKET_KEYS = 8;
 
-    /** After so many requests in a bucket, older ones count half. */
+    /** After this many requests in a bucket, older ones count half. */
     private static final int HALVE_AFTER = 1_024;
 
     private final Bucket[] buckets = new Bucket[MAX_KEYS / BUCKET_KEYS];

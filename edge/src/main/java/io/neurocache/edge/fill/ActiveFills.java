@@ -72,7 +72,7 @@ public final class ActiveFills {
      *
      * @param uncacheable keys whose last response was not stored
      * @param tooLarge keys whose body, of unknown length, turned out too large for the slab
-     * @param unread keys whose fill was stopped because nobody read it
+     * @param unread keys whose fill was stopped because no client read it
      */
     record Shared(
             ResponseStore store,
@@ -279,7 +279,7 @@ public final class ActiveFills {
     private record Joined(@Nullable Fill fill, boolean isNew) {}
 
     /**
-     * Finds the running fill for a key, or adds one if there is none or it is superseded.
+     * Finds the running fill for a key, or adds one if none is running or it is superseded.
      *
      * @param newFill returns null if none is needed
      */

@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A fill continues when all its clients have left, so that the next ones find the response. That
  * ends if new requests can no longer join, if too many such fills run, or if much of the body is
- * missing and nobody has asked for the object before.
+ * missing and no client has requested the object before.
  *
  * <p>Confined to one event loop, that of the initiator, except for the methods that say otherwise.
  */
@@ -99,7 +99,7 @@ final class Fill implements OriginListener {
     /** Whether it is counted in {@link ActiveFills#running}. */
     private boolean isRunning;
 
-    /** Charged once no exchange pays for the fill. */
+    /** Charged once no exchange is charged for the fill. */
     private Budget.@Nullable Account account;
 
     /** Whether a large body is worth fetching without a reader. */
@@ -279,8 +279,7 @@ final class Fill implements OriginListener {
 
     /**
      * Makes a slow fetch its initiator's own. It may be a report or a long poll, which must not run
-     * twice, or it may hang, which must not hold up others. Runs just before the call would time
-     * out.
+     * twice, or it may hang, which must not delay others. Runs just before the call would time out.
      */
     private void waitLonger(OriginGroup origins) {
         if (waiting.initiator() == null || call == null) {
@@ -533,8 +532,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Called when bytes arrived, or readers read or left. Decides whether the fill goes on without
-     * readers, and how fast it goes if the body has outgrown the slab.
+     * Called when bytes arrived, or readers read or left. Decides whether the fill continues
+     * without readers, and how fast it goes if the body has outgrown the slab.
      */
     private void continueForReaders() {
         FillResponse current = response;

@@ -150,7 +150,7 @@ final class FillBody {
         private final AtomicBoolean woken = new AtomicBoolean();
         private @Nullable Runnable onProgress;
 
-        /** Ends its response. A reader that falls behind has a pin, and with it this action. */
+        /** Ends its response. A reader that lags has a pin, and with it this action. */
         private volatile Runnable revoke = () -> {};
 
         private Reader(EventLoop readersLoop) {

@@ -81,7 +81,7 @@ final class FillResponse {
     }
 
     /**
-     * Charges a client for a large body before more bytes are appended. If there is no room for a
+     * Charges a client for a large body before more bytes are appended. If there is no space for a
      * body of unknown length, it overflows from here on.
      *
      * @param onRevoked see {@link Pins#pin}

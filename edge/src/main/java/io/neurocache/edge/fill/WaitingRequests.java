@@ -29,7 +29,7 @@ final class WaitingRequests {
         this.total = total;
     }
 
-    /** Returns the initiator; null if there is none or it has been taken. */
+    /** Returns the initiator; null if the fill has no initiator or it has been taken. */
     @Nullable WaitingRequest initiator() {
         return initiator;
     }

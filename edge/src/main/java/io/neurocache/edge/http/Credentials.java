@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * is not known to be harmless. Does not allocate.
  */
 public final class Credentials {
-    /** What browsers, crawlers, package managers and proxies send without being told to. */
+    /** What browsers, crawlers, package managers and proxies send on their own. */
     private static final FieldNames HARMLESS_FIELDS =
             FieldNames.of(
                     """
@@ -44,7 +44,7 @@ public final class Credentials {
 
     private Credentials() {}
 
-    /** Returns the name of the first field that could be a credential; null if there is none. */
+    /** Returns the name of the first field that could be a credential; null if all are harmless. */
     public static @Nullable String find(Fields request) {
         for (int i = 0; i < request.count(); i++) {
             String name = request.name(i);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerResponseInfo(
         int member, long asOfIndex, boolean isFetched, boolean isUpload, OptionalInt checksum) {
-    /** Stands for the current index. */
+    /** Represents the current index. */
     public static final long NOW = -1;
 
     /** Returns the field for a response that an edge passes on from its origin. */

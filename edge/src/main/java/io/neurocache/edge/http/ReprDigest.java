@@ -32,8 +32,8 @@ public record ReprDigest(String base64) {
     }
 
     /**
-     * Returns the digest in a head or in trailers, or null if there is none that can be used: no
-     * field, an invalid one (ignored as a whole, RFC 9651 §4.2), or one without a SHA-256.
+     * Returns the digest in a head or in trailers, or null if it has no usable one: no field, an
+     * invalid one (ignored as a whole, RFC 9651 §4.2), or one without a SHA-256.
      */
     public static @Nullable ReprDigest of(Fields fields) {
         String field = fields.combined(NAME);

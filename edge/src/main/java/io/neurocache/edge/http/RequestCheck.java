@@ -51,8 +51,8 @@ public final class RequestCheck {
      *
      * @param head the target is in origin form (or {@code *}) without dot segments, and the
      *     authority is normalized: lower case, without a final dot and without port 80 or 443
-     * @param contentLength length of the content; 0 if there is none, {@link #UNTIL_END} if it is
-     *     unknown
+     * @param contentLength length of the content; 0 if there is no content, {@link #UNTIL_END} if
+     *     it is unknown
      */
     public record Accepted(RequestHead head, long contentLength) implements Result {}
 

@@ -20,7 +20,7 @@ public final class UpstreamFields {
     private static final List<String> CODINGS = List.of("br", "gzip");
 
     /**
-     * Fields in which a proxy tells an application what was requested, how and by whom.
+     * Fields in which a proxy reports to an application what was requested, how and by whom.
      * Applications trust them without listing them in Vary. Here the edge is that proxy.
      */
     private static final FieldNames CLAIMS =

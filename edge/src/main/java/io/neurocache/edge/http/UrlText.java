@@ -9,7 +9,8 @@ import java.util.Set;
  *
  * <p>It hides the user and password before a host, and the value of each parameter that has the
  * name of a secret, looks random, or contains such a parameter. Parameters may follow {@code ?},
- * {@code ;} or {@code #}. A secret in a path segment cannot be told from a name, and stays.
+ * {@code ;} or {@code #}. A secret in a path segment cannot be distinguished from a name, and
+ * stays.
  */
 public final class UrlText {
     private static final String HIDDEN = "REDACTED";

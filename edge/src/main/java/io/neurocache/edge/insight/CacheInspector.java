@@ -49,7 +49,9 @@ public interface CacheInspector {
     /** Records a hit for the eviction policy only. */
     void touch(String name);
 
-    /** Returns the body of a fresh object; null if there is none or it is longer than the limit. */
+    /**
+     * Returns the body of a fresh object; null if it is not cached or it is longer than the limit.
+     */
     byte @Nullable [] body(String name, int maxBytes);
 
     /**

@@ -33,7 +33,7 @@ final class PendingReply<T> implements Consumer<T> {
         }
     }
 
-    /** Returns the reply; null if there is none yet. */
+    /** Returns the reply; null if it has not arrived yet. */
     @Nullable T answer() {
         return answer.get();
     }

@@ -96,7 +96,7 @@ final class PlacementReporter {
                 && taken.size() + link.changed().size() >= ObjectCatalog.MAX_BATCH;
     }
 
-    /** Handles the reply to a report. Returns false if there is none yet. */
+    /** Handles the reply to a report. Returns false if it has not arrived yet. */
     private boolean settle(PendingReply<Boolean> pending, long nowNanos) {
         Boolean answer = pending.answer();
         if (answer == null && !pending.isTimedOut(nowNanos)) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks some seconds after a report whether the catalog still has it. Another edge may have
- * fetched an older body, reported it later and then removed it. For fetched bodies no one can tell
+ * fetched an older body, reported it later and then removed it. For fetched bodies no one can know
  * which is newer. Objects that are stored here but not in the catalog are reported again.
  *
  * <p>Only the latest reports are checked, up to a limit; {@link Reconciliation} finds the rest.

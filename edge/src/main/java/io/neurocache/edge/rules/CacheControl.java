@@ -138,7 +138,7 @@ public final class CacheControl {
      * One element of the list.
      *
      * @param name in lower case
-     * @param argument empty if there is none
+     * @param argument empty if it is absent
      * @param malformed whether the name is followed by anything but a token or quoted string
      */
     private record Directive(String name, String argument, boolean malformed) {

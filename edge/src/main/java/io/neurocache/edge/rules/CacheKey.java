@@ -107,7 +107,7 @@ public final class CacheKey {
 
     /**
      * Returns a key or key prefix in the form that purges use: pages without their scheme. A host
-     * alone stands for the whole site.
+     * alone means the whole site.
      */
     public static String withoutScheme(String name) {
         if (!isPage(name)) {

@@ -61,7 +61,7 @@ public final class Conditional {
     /**
      * Evaluates the preconditions of a request in the order of RFC 9110 §13.2.2.
      *
-     * @param selected the representation that the request selects, or null if there is none
+     * @param selected the representation that the request selects, or null if nothing is stored
      */
     public static Outcome evaluate(
             RequestHead request, @Nullable ResponseHead selected, Role role, long nowMillis) {

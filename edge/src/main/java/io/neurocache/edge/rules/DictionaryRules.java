@@ -102,9 +102,9 @@ public final class DictionaryRules {
     }
 
     /**
-     * Returns the ID of the dictionary that a client offers; {@link #NONE} if there is none or it
-     * must not be used. That is so for other sites, which could learn something from the length of
-     * the response, and behind other caches: if one of them ignored Vary, browsers without the
+     * Returns the ID of the dictionary that a client offers; {@link #NONE} if it offers nothing or
+     * it must not be used. That is so for other sites, which could learn something from the length
+     * of the response, and behind other caches: if one of them ignored Vary, browsers without the
      * dictionary could not read the response.
      */
     public static long offered(Fields request) {

@@ -33,8 +33,8 @@ public final class Freshening {
             implements Result {}
 
     /**
-     * Returns the indexes of the stored responses that a 304 validates (§4.3.4). If there are none,
-     * the request must be repeated without preconditions.
+     * Returns the indexes of the stored responses that a 304 validates (§4.3.4). If the list is
+     * empty, the request must be repeated without preconditions.
      *
      * @param stored the candidates whose validators were sent, most recent first
      */

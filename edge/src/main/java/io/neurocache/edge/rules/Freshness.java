@@ -72,9 +72,7 @@ public record Freshness(
             return this == EXPLICIT || this == EXPIRES;
         }
 
-        /**
-         * Returns whether the lifetime is for responses of which nobody said that they are public.
-         */
+        /** Returns whether the lifetime is for responses that are not marked as public. */
         boolean isAssumed() {
             return this == HEURISTIC || this == DEFAULT;
         }

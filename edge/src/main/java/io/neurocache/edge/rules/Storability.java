@@ -89,7 +89,7 @@ public final class Storability {
         TOO_LARGE("too-large", "Content-Length"),
         /** There was no space for it. */
         NO_ROOM("no-room", ""),
-        /** It is large, was requested for the first time, and nobody read it to its end. */
+        /** It is large, was requested for the first time, and no client read it to its end. */
         NOT_READ("not-read", ""),
         /** The cache is full, and other objects are requested more often. */
         NOT_ADMITTED("not-admitted", "");
@@ -116,7 +116,7 @@ public final class Storability {
         }
     }
 
-    /** Returns the name of the request's field that is the reason; empty if there is none. */
+    /** Returns the name of the request's field that is the reason; empty if no field is. */
     public static String requestField(Reason reason, Fields request, Fields response) {
         String name =
                 switch (reason) {
@@ -215,7 +215,7 @@ public final class Storability {
 
     private static @Nullable Reason forbiddenByCredentials(
             RequestHead request, CacheControl.Response directives, Freshness freshness) {
-        // Nor is it stored to be validated: a date does not tell the files of two users apart, and
+        // Nor is it stored to be validated: a date does not distinguish the files of two users, and
         // stale responses are served while the origin is down.
         boolean isStated = !freshness.source().isAssumed() && isEverFresh(freshness);
         boolean shareable =

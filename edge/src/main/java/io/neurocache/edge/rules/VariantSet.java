@@ -28,7 +28,7 @@ public final class VariantSet {
     /** The empty set. */
     public static final VariantSet EMPTY = new VariantSet(List.of());
 
-    /** Stands for the identity of any route in a lookup. */
+    /** Matches the identity of any route in a lookup. */
     public static final long ANY_ROUTE = -1;
 
     private static final byte VERSION = 2;

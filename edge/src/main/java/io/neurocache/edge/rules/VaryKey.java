@@ -64,7 +64,7 @@ public record VaryKey(List<String> names, List<String> values) {
 
     /**
      * Returns the name of a field of a request that probably selects the response although Vary
-     * omits it; null if there is none.
+     * omits it; null if Vary is complete.
      */
     static @Nullable String omitted(Fields response, Fields request) {
         return UpstreamFields.unlistedSelector(request, nominated(response));

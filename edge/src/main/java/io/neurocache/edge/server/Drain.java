@@ -1,6 +1,6 @@
 package io.neurocache.edge.server;
 
-/** A user event that tells a connection to finish its requests and accept no new ones. */
+/** A user event that signals a connection to finish its requests and accept no new ones. */
 enum Drain {
     /** The only instance. */
     EVENT

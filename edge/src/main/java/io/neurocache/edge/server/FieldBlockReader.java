@@ -11,7 +11,7 @@ final class FieldBlockReader {
 
     private FieldBlockReader() {}
 
-    /** Returns the Content-Length in the block: -1 if there is none, -2 if it is not a number. */
+    /** Returns the Content-Length in the block: -1 if it is absent, -2 if it is not a number. */
     static long contentLength(ByteBuf block) {
         int end = block.writerIndex();
         int line = block.readerIndex();

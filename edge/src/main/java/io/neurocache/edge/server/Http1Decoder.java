@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Netty sees only valid heads of requests with a body, to find the end of that body. Confined to
  * the event loop.
  *
- * <p>Nothing is decoded before the connection asks for it. Pipelined requests wait as bytes: at
+ * <p>Nothing is decoded before the connection requests it. Pipelined requests wait as bytes: at
  * most {@link #MAX_AHEAD_BYTES} plus one read.
  */
 final class Http1Decoder extends HttpRequestDecoder {
@@ -54,7 +54,7 @@ final class Http1Decoder extends HttpRequestDecoder {
     private boolean inBody;
     private boolean inTrailers;
 
-    /** The length of a line of a chunked body that has no end yet; 0 if there is none. */
+    /** The length of a line of a chunked body that has no end yet; 0 if no line is incomplete. */
     private int unfinishedBytes;
 
     /** How much of that line is known to have no end. */

@@ -56,7 +56,7 @@ final class Http1Framing {
     }
 
     /**
-     * Returns whether the client asks for a WebSocket. Other upgrades are ignored, which RFC 9110
+     * Returns whether the client requests a WebSocket. Other upgrades are ignored, which RFC 9110
      * §7.8 allows: h2c would carry requests to the origin that no route has seen.
      */
     private static boolean isWebSocket(RequestHead head, List<String> options) {

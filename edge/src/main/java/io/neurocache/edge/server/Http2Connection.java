@@ -249,7 +249,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         if (msg instanceof Http2PingFrame && hasSentData) {
-            // gRPC clients answer data with a ping, to measure the bandwidth.
+            // gRPC clients respond to data with a ping, to measure the bandwidth.
             hasSentData = false;
         } else if (msg instanceof Http2PingFrame || msg instanceof Http2SettingsFrame) {
             streams.waste().count(System.nanoTime());

@@ -107,7 +107,7 @@ final class Http2Output implements StreamOutput {
         flushLater();
     }
 
-    /** Drops what the stream has queued, for which nobody is charged once it is closed. */
+    /** Drops what the stream has queued, for which no client is charged once it is closed. */
     void dropFrames() {
         connection.dropFrames(channel);
     }

@@ -310,7 +310,9 @@ public final class MemoryBudget {
             }
         }
 
-        /** Returns whether most of the budget is free, so that larger buffers harm nobody. */
+        /**
+         * Returns whether most of the budget is free, so that larger buffers harm no other client.
+         */
         boolean isPlentiful() {
             return budget.available() > budget.used();
         }

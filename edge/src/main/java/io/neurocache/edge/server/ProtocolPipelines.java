@@ -78,7 +78,7 @@ final class ProtocolPipelines {
             if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
                 addHttp2(ctx.pipeline(), true);
             } else if (protocol.equals(ServerNameHandler.ACME_TLS)) {
-                // The certificate was the answer (RFC 8737 §3).
+                // The certificate was the response to the challenge (RFC 8737 §3).
                 Futures.ignored(ctx.close());
             } else {
                 addHttp1(ctx.pipeline(), true);

@@ -36,10 +36,10 @@ final class QuicBuffers {
     /** The most that the library keeps about a packet that it has sent, with its ACK ranges. */
     private static final int SENT_PACKET_BYTES = 3 << 10;
 
-    /** Useful traffic needs at most one packet for each write and for so many bytes. */
+    /** Useful traffic needs at most one packet for each write and for this many bytes. */
     private static final int USEFUL_BYTES_PER_PACKET = 512;
 
-    /** A loss counts as so many packets, which useful traffic outweighs up to about 9 % loss. */
+    /** A loss counts as this many packets, which useful traffic outweighs up to about 9 % loss. */
     private static final int PACKETS_PER_LOSS = 16;
 
     /** The state of a connection, with TLS and HTTP/3. */
@@ -103,7 +103,9 @@ final class QuicBuffers {
         }
     }
 
-    /** The client has canceled a stream, so the library has dropped up to so many unsent bytes. */
+    /**
+     * The client has canceled a stream, so the library has dropped up to this many unsent bytes.
+     */
     void canceled(long streamBytes) {
         measure(System.nanoTime());
         unsentBytes = Math.max(0, unsentBytes - streamBytes);
@@ -203,7 +205,7 @@ final class QuicBuffers {
     /**
      * Returns the connection's weight in a surcharge: its unread input, and the packets that it was
      * sent without progress. Input that passes for acknowledgments counts too, but little, or long
-     * downloads would pay for an attack. Never 0.
+     * downloads would suffer from an attack. Never 0.
      */
     long weight() {
         return 1 + inputBytes + unreadBytes / MAX_AMPLIFICATION + SENT_PACKET_BYTES * wastedPackets;

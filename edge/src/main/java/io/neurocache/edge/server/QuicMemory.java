@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
  *
  * <p>The QUIC library keeps about 150 bytes for each unread STREAM frame, even one of a single
  * byte; up to 2.5 KB for each ACK frame of its own that is not acknowledged; and all of a stream
- * after the first byte that is not acknowledged. Its statistics do not tell these from an upload
- * that waits or a long download. To assume the worst would end honest transfers. So the worst is
- * only assumed as far as the process has grown.
+ * after the first byte that is not acknowledged. Its statistics do not distinguish these from an
+ * upload that waits or a long download. To assume the worst would end honest transfers. So the
+ * worst is only assumed as far as the process has grown.
  *
  * <p>Confined to the event loop of QUIC.
  */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record RejectedRequest(
         RequestHead request, HttpVersion protocol, Visitor visitor, int status, long nanos)
         implements RequestRecord {
-    /** Stands for a request whose header section could not be read. */
+    /** Represents a request whose header section could not be read. */
     static final RequestHead UNKNOWN = new RequestHead("", "", "", "", Fields.EMPTY);
 
     @Override

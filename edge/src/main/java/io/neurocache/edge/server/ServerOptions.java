@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits limits on what clients may send or open
  * @param timeouts how long to wait for clients
  * @param responses receives the end of each response
- * @param challenges answers TLS-ALPN-01 challenges of certificate authorities
+ * @param challenges responds to TLS-ALPN-01 challenges of certificate authorities
  */
 public record ServerOptions(
         Listener listener,
@@ -68,7 +68,7 @@ public record ServerOptions(
         return new ServerOptions(listener, certificates, limits, timeouts, other, challenges);
     }
 
-    /** Returns a copy that answers challenges. */
+    /** Returns a copy that responds to challenges. */
     public ServerOptions withChallenges(ChallengeSource other) {
         return new ServerOptions(listener, certificates, limits, timeouts, responses, other);
     }

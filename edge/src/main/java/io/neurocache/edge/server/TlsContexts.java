@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Immutable. Replaced as a whole; open connections keep their context.
  *
  * @param own for clients that send no server name
- * @param sites by host; null if {@code own} is for every name
+ * @param sites the contexts of sites by host; null if {@code own} serves every name
  * @param clientAuthorities for each of these hosts, who signs the certificates of its clients
- * @param quic chooses among contexts of its own in the same way
+ * @param quic the context for QUIC, which selects a certificate by name itself; null without HTTP/3
  */
 record TlsContexts(
         SslContext own,
@@ -107,7 +107,11 @@ record TlsContexts(
         return new HostMap<>(byHost);
     }
 
-    /** Returns the context for a server name, null if the client sent none; null if unknown. */
+    /**
+     * Returns the context for a server name, or null if no site has that name.
+     *
+     * @param name null if the client sent no name
+     */
     @Nullable SslContext tcp(@Nullable String name) {
         return name == null || sites == null ? own : sites.find(name);
     }

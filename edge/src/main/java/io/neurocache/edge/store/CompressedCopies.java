@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param isPending whether the response is still to be compressed
  * @param list the copies, preferred first, at most {@value #MAX_COPIES}
- * @param checksum the CRC-32C of the body without them; 0 if there are none
+ * @param checksum the CRC-32C of the body without them; 0 if there are no copies
  */
 public record CompressedCopies(boolean isPending, List<Copy> list, int checksum) {
     /** The response is not to be compressed, or was not worth it. */

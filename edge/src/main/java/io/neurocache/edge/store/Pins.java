@@ -24,7 +24,7 @@ public final class Pins {
     private final Budget budget = new Budget(Long.MAX_VALUE);
     private final Map<Long, PinnedObject> objects = new HashMap<>();
 
-    /** Creates an empty set for a slab with space for so many bytes, and objects up to a size. */
+    /** Creates an empty set for a slab of the given capacity, and objects up to a size. */
     Pins(long slabBytes, long maxObjectBytes) {
         this.slabBytes = slabBytes;
         this.maxObjectBytes = maxObjectBytes;
@@ -35,7 +35,7 @@ public final class Pins {
      * leaves a client alone that may have just one download.
      *
      * @param objectBytes the size that the object has with them
-     * @return false if there is no room
+     * @return false if there is no space
      */
     public synchronized boolean makeRoom(Object client, long moreBytes, long objectBytes) {
         boolean isLarge = objectBytes > LARGE_BYTES;

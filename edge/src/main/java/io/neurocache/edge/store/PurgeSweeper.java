@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A worker visits some objects at a time, with pauses. The first purge starts a sweep at once.
  * While more arrive, the interval grows from 5 s to an hour, unless half of the table fills sooner.
  * If all of it fills, the thread that applies the log finishes the sweep itself: the log waits, and
- * no purge is forgotten.
+ * no purge is lost.
  */
 final class PurgeSweeper implements AutoCloseable {
     /** Takes less than a millisecond if the heads are in memory. */
@@ -247,7 +247,7 @@ final class PurgeSweeper implements AutoCloseable {
         return true;
     }
 
-    /** Stops sweeping and saves a checkpoint. No purge may be applied meanwhile. */
+    /** Stops sweeping and saves a checkpoint. No purge may be applied concurrently. */
     @Override
     public void close() {
         worker.close();

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * checks one object at a time, at a limited rate, and no request waits for it.
  *
  * <p>An object is queued when it is served and its last check is older than the slab's interval.
- * Besides, a slower walk over the slab queues every object, so that those that nobody requests are
- * checked, too.
+ * Besides, a slower walk over the slab queues every object, so that those that no client requests
+ * are checked, too.
  */
 public final class Scrubber implements AutoCloseable {
     /** The time between two walks. */

@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a slab stands in the cluster's log. It is kept in the slab's own marks, so that an older
- * copy of the file says how old it is, and gets the purges since then.
+ * A slab's position in the cluster's log. It is kept in the slab's own marks, so that an older copy
+ * of the file says how old it is, and gets the purges since then.
  *
  * <p>After a power loss, any pages of the file may be older than others. So the checkpoint is set
  * only after everything before it is on disk. A mark that is damaged or missing is 0, and an owner

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Decides when staged uploads are published or dropped. Usually the node that got the PUT learns
- * the outcome and tells the other holder. After a crash, a timeout or a lost message, the catalog
- * says which version is current, and the leader whether its entry is confirmed.
+ * the outcome and notifies the other holder. After a crash, a timeout or a lost message, the
+ * catalog says which version is current, and the leader whether its entry is confirmed.
  */
 public final class StagedPutResolver implements AutoCloseable {
     /** An upload that the catalog does not list for this long is dropped. */

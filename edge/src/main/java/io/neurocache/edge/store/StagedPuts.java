@@ -82,7 +82,7 @@ public final class StagedPuts {
         }
     }
 
-    /** What has become of an upload. */
+    /** The outcome of an upload. */
     public enum Result {
         /** It is still staged. If it could not be published for lack of space, it is served so. */
         STAGED,

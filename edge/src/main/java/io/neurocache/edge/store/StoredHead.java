@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The body in the slab is that of the response, followed by its copies. So they are stored,
- * replaced, purged and evicted together. An instance stands for the response or for one copy.
+ * replaced, purged and evicted together. An instance represents the response or for one copy.
  *
  * <p>The lines do not include Content-Length, which is derived from the body and differs for
  * ranges, and Age and Cache-Status, which are new in every response.
@@ -70,7 +70,7 @@ public final class StoredHead {
     private static final int TAGS_AT = TAG_COUNT_AT + Short.BYTES;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
 
-    /** The index that stands for the response itself. */
+    /** The index of the response itself. */
     private static final int ORIGINAL = -1;
 
     private final MemorySegment meta;

@@ -86,7 +86,7 @@ final class VariantLists {
         };
     }
 
-    /** Returns the list under a key; empty if there is none. */
+    /** Returns the list under a key; empty if the key has no list. */
     VariantSet of(byte[] key) {
         long handle = store.acquire(key);
         if (handle == Slab.NONE) {

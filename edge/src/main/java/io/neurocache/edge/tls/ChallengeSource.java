@@ -3,16 +3,16 @@ package io.neurocache.edge.tls;
 import java.util.function.Consumer;
 
 /**
- * Finds the answers to the challenges with which certificate authorities check who controls a host
- * (RFC 8555 §8). Safe from any thread; must not block.
+ * Finds the responses to the challenges with which certificate authorities check who controls a
+ * host (RFC 8555 §8). Safe from any thread; must not block.
  */
 @FunctionalInterface
 public interface ChallengeSource {
-    /** Has no answers. */
+    /** Has no responses. */
     ChallengeSource NONE = (_, callback) -> callback.accept("");
 
     /**
-     * Looks up the answer to the current challenge of a host.
+     * Looks up the response to the current challenge of a host.
      *
      * @param host in lower case, without a port
      * @param callback gets the key authorization, which starts with the challenge's token, or an

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param head the request of the client, without the fields that its route sets or removes
  * @param key its cache key
  * @param target the path and query to request from the origin if the response is for one client
- * @param route its route, which changes what the origin gets; null if there is none
+ * @param route its route, which changes what the origin gets; null if no route matches
  * @param visitor its client
  */
 public record ClientRequest(

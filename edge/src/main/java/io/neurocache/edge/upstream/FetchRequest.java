@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * A request for an object from an upstream.
  *
  * @param key the cache key
- * @param routeIdentity that of its route, so that edges can tell whether their routes agree
+ * @param routeIdentity that of its route, so that edges can check whether their routes agree
  * @param toPeers the request for peers: with the path and site that the client requested, without
  *     preconditions and ranges; null if no peer may be used
  * @param toOrigin the request for the origin
- * @param origins the origin; null if there is none
+ * @param origins the origin; null if the key has no origin
  * @param caller the client whose request has caused the fetch
  */
 public record FetchRequest(

@@ -78,7 +78,9 @@ public final class PeerSet {
         return new PeerSet(self, others, keys, id, drained);
     }
 
-    /** Returns a copy with the edges that are out of service. They are only asked for uploads. */
+    /**
+     * Returns a copy with the edges that are out of service. They only get requests for uploads.
+     */
     public PeerSet withDrained(List<Peer> edges) {
         return new PeerSet(self, others, keys, clusterId, edges);
     }

@@ -100,7 +100,9 @@ public final class ResumingCall implements BodylessCall {
         }
     }
 
-    /** Requests the missing part from the next upstream, or fails the call if there is none. */
+    /**
+     * Requests the missing part from the next upstream, or fails the call if all have been tried.
+     */
     private void next(OriginFailure why) {
         current = null;
         OriginFailure last = why;

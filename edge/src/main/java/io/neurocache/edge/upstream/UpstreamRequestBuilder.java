@@ -69,7 +69,7 @@ public final class UpstreamRequestBuilder {
     }
 
     /**
-     * Returns fields as they are after a peer has received them, so that the origin cannot tell who
+     * Returns fields as they are after a peer has received them, so that the origin cannot see who
      * fetches: with names in lower case, and the cookies in one line at the end.
      */
     private static Fields asInHttp3(Fields fields) {

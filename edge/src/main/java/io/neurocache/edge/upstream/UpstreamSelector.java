@@ -53,7 +53,7 @@ public final class UpstreamSelector {
 
     private final UpstreamRequestBuilder requests = new UpstreamRequestBuilder(this::pseudonym);
 
-    /** Stands for the ID of the cluster while that is unknown. */
+    /** Replaces the ID of the cluster while that is unknown. */
     private final int ownId;
 
     private final OriginClient origins;

@@ -191,7 +191,7 @@ final class ClusterCommands {
 
     /** Responds 202 with the nodes that may still serve what a purge or PUT has replaced. */
     void respondPending(Exchange exchange, Outcome.Pending pending, Fields more) {
-        // Where no node serves after its lease, the question for uploads has the same answer.
+        // Where no node serves after its lease, a query for uploads has the same result.
         boolean isUpload =
                 !exchange.request().method().equals("POST")
                         && pending.nodes().stream().allMatch(each -> each.staleMillis() == 0);

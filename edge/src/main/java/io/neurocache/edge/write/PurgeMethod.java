@@ -64,7 +64,7 @@ public final class PurgeMethod {
         commands.purge(exchange, purge, outcome -> commands.respond(exchange, outcome, confirmed));
     }
 
-    /** Returns the purge that a request asks for; null if there is none like it. */
+    /** Returns the purge that a request describes; null if it describes no valid one. */
     private static @Nullable Purge purge(RequestHead request) {
         Fields fields = request.fields();
         for (String name : OTHER_TARGETS) {

@@ -133,7 +133,7 @@ final class UploadCopies {
                 }));
     }
 
-    /** Tells the second node the outcome. If that is lost, it finds out by itself. */
+    /** Sends the outcome to the second node. If that is lost, it finds out by itself. */
     void tell(Peer peer, Kind kind, long index) {
         ask(peer, kind, index, new Reply(_ -> {}));
     }
@@ -244,7 +244,7 @@ final class UploadCopies {
                 finish(FULL);
             } else if (open.written() / PROGRESS_BYTES > before / PROGRESS_BYTES
                     && exchange.isWritable()) {
-                // The requester gives up on a response that stalls.
+                // The requester abandons a response that stalls.
                 exchange.writeBody(Unpooled.wrappedBuffer(new byte[] {'.'}));
             }
         }

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A site for clients with a certificate, beside one for everybody. */
+/** A site for clients with a certificate, beside one for all clients. */
 class ClientCertificatesIT {
     private static final String OPEN = "www.example.com";
     private static final String PRIVATE = "api.example.com";

@@ -54,7 +54,7 @@ class OutageTest {
             rig.get("/a");
             rig.get("/b");
             assertEquals(502, rig.get("/gone").statusCode());
-            // The origin sends nothing, but nobody waits for it.
+            // The origin sends nothing, but no client waits for it.
             Instant before = rig.now();
             assertEquals("old", body(rig, "/a"));
             assertEquals("old", body(rig, "/b"));

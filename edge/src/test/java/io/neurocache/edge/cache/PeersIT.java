@@ -439,7 +439,7 @@ class PeersIT {
         }
     }
 
-    /** Sends the first half, waits, then the rest; and parts to those who ask for parts. */
+    /** Sends the first half, waits, then the rest; and parts to range requests. */
     private static void half(
             Conversation.Request request,
             Conversation with,

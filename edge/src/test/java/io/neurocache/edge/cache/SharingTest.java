@@ -130,7 +130,7 @@ class SharingTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/", "Referer", "alice");
-            // Fills are told apart by the fields of the latest variant, which both below lack.
+            // Fills are distinguished by the fields of the latest variant, which both below lack.
             rig.get("/", "DNT", "1");
             Call alice = rig.begin("GET", "/", "", "Referer", "alice");
             assertEquals(3, origin.requests().size());

@@ -42,7 +42,7 @@ class WebSocketIT {
         return new Socket(InetAddress.getLoopbackAddress(), rig.port());
     }
 
-    /** Asks for a WebSocket and returns the head of the response. */
+    /** Requests a WebSocket and returns the head of the response. */
     private static String open(Socket client, String... more) throws IOException {
         client.setSoTimeout(20_000);
         send(

@@ -16,7 +16,7 @@ class NameParserTest {
     private static final Rule ALL =
             Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://localhost:1")));
 
-    /** Each site is given by its hosts, separated by spaces. "any" stands for a general rule. */
+    /** Each site is given by its hosts, separated by spaces. "any" means a general rule. */
     private static NameParser parser(String sites, Integer... ports) {
         Map<String, Site> byHost = new LinkedHashMap<>();
         for (String hosts : sites.equals("any") ? new String[0] : sites.split(" and ", -1)) {

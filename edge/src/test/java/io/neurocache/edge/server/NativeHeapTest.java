@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class NativeHeapTest {
     private static final int TABLE_BYTES = 256 << 20;
 
-    /** Half of the table is far more than the JVM's compilers take meanwhile. */
+    /** Half of the table is far more than the JVM's compilers take in that time. */
     @Test
     void theTablesOfAGrowingCacheAreNotTakenForMemoryOfQuic() {
         long before = NativeHeap.usedBytes();

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of a staged upload, also if nobody tells its holder the outcome. */
+/** The outcome of a staged upload, also if its holder is never notified. */
 @SuppressWarnings("NullAway.Init") // by open
 class StagedPutsTest {
     private static final String KEY = "img/k";

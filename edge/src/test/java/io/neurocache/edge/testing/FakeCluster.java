@@ -68,7 +68,7 @@ public final class FakeCluster implements Cluster {
         index++;
     }
 
-    /** Applies what stands for purges that the edge has missed. */
+    /** Applies the substitute for purges that the edge has missed. */
     public void missed() {
         apply(new Purge(Purge.Target.ALL, List.of(), false));
     }

@@ -197,7 +197,7 @@ class PurgeLimitsTest {
                 List.of(1000, 100), submitted.stream().map(each -> each.names().size()).toList());
     }
 
-    /** A staged upload that a purge may cover holds up the sweep. */
+    /** A staged upload that a purge may cover blocks the sweep. */
     @Test
     void publishersWaitWhileTheTableWaitsForASweep() throws Exception {
         rig.cluster().holdPurges();

@@ -36,7 +36,7 @@ public record Io(
         RaftClient client) {
     private static final String HOME_AND_CLEAR = "\u001b[H\u001b[2J";
 
-    /** Which streams are terminals. A JVM cannot tell, so its launcher does. */
+    /** Which streams are terminals. A JVM cannot detect that, so its launcher does. */
     public record Terminals(boolean in, boolean out, boolean err) {
         public static final Terminals NONE = new Terminals(false, false, false);
 
@@ -60,7 +60,7 @@ public record Io(
     }
 
     /**
-     * Opens what an argument stands for: stdin ({@code -}), a file ({@code @FILE}) or its own text.
+     * Opens what an argument refers to: stdin ({@code -}), a file ({@code @FILE}) or its own text.
      */
     public InputStream content(String argument) throws CommandException {
         if (argument.equals("-")) {
@@ -144,7 +144,7 @@ public record Io(
     }
 
     /**
-     * Asks for confirmation of a destructive command. {@code --yes} skips it.
+     * Prompts for confirmation of a destructive command. {@code --yes} skips it.
      *
      * @param what the effect, such as "member n3 would be removed from the cluster"
      * @throws CommandException unless confirmed

@@ -89,7 +89,7 @@ public final class Settings {
                 : new Value(saved, "context " + contextName());
     }
 
-    /** Returns the name of the selected context; empty if there is none. */
+    /** Returns the name of the selected context; empty if no context is selected. */
     String contextName() {
         return options.context.isEmpty() ? contexts.current() : options.context;
     }
@@ -144,8 +144,8 @@ public final class Settings {
     }
 
     /**
-     * Returns the token for HTTP requests to an edge; empty if there is none. Without a setting, an
-     * edge on this host gets the token of the only node that this user runs here.
+     * Returns the token for HTTP requests to an edge; empty if no token is found. Without a
+     * setting, an edge on this host gets the token of the only node that this user runs here.
      */
     String token(boolean isLocal) throws CommandException {
         @Nullable Path file = path(Key.TOKEN_FILE);

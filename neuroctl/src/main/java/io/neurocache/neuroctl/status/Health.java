@@ -374,7 +374,7 @@ record Health(List<Node> nodes, List<String> behind) {
         return clusters;
     }
 
-    /** Returns whether a member is behind although it has its data. */
+    /** Returns whether a member lags although it has its data. */
     boolean isLagging(Node node) {
         return behind.contains(node.name()) && !node.lacksData() && !isOutside(node);
     }

@@ -59,8 +59,8 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * The lines of an event loop that are not written yet. Whoever uses a buffer takes it out, so
-     * neither thread waits for the other.
+     * The lines of an event loop that are not written yet. A thread that uses a buffer takes it
+     * out, so neither thread waits for the other.
      */
     private static final class Lines {
         private final AtomicReference<@Nullable LineBuffer> filled = new AtomicReference<>();

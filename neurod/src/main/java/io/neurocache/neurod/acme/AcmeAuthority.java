@@ -56,7 +56,7 @@ final class AcmeAuthority implements AutoCloseable {
     private final HttpClient client;
     private final Session session;
 
-    /** Makes the answer to a challenge available on all nodes. */
+    /** Makes the response to a challenge available on all nodes. */
     interface Publisher {
         /** Returns when the authority may ask any node. */
         void publish(String keyAuthorization) throws IOException, InterruptedException;
@@ -65,7 +65,7 @@ final class AcmeAuthority implements AutoCloseable {
     /**
      * When the authority suggests to renew a certificate.
      *
-     * @param nextCheck when to ask again; null if the authority does not say
+     * @param nextCheck when to check again; null if the authority does not say
      */
     record RenewalWindow(Instant start, Instant end, @Nullable Instant nextCheck) {}
 
@@ -117,9 +117,9 @@ final class AcmeAuthority implements AutoCloseable {
      * Orders a certificate for a host.
      *
      * @param scheme HTTP for the challenge HTTP-01, HTTPS for TLS-ALPN-01
-     * @param replaced the certificate that it renews; null if there is none
+     * @param replaced the certificate that it renews; null if it is the first
      * @throws AcmeException when the authority refuses, with its reason
-     * @throws IOException when the cluster does not confirm the answer to the challenge
+     * @throws IOException when the cluster does not confirm the response to the challenge
      */
     ServerCertificate order(
             String host, Scheme scheme, @Nullable X509Certificate replaced, Publisher publisher)

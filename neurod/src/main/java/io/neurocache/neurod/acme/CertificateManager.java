@@ -61,7 +61,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private static final Duration MAX_ORDER_TIME = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How often to ask for renewal information, unless the authority says it (RFC 9773 §4.3). */
+    /** How often to request renewal information, unless the authority says it (RFC 9773 §4.3). */
     private static final Duration RENEWAL_CHECK = Duration.ofHours(6);
 
     private static final Duration MIN_RENEWAL_CHECK = Duration.ofMinutes(1);
@@ -88,7 +88,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     /** The last seen certificates. Confined to the caller of {@link #copy}. */
     private final Map<String, Stored> seen = new HashMap<>();
 
-    /** When to ask for renewal information. Confined to the worker. */
+    /** When to request renewal information. Confined to the worker. */
     private final Map<String, Instant> renewalChecks = new HashMap<>();
 
     private record Settings(Acme acme, @Nullable SharedSecret secret) {}

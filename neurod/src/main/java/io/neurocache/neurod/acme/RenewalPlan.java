@@ -64,7 +64,7 @@ record RenewalPlan(Instant next, int failures, String directory) {
         return new RenewalPlan(now.plus(delay).plusMillis(jitter), count, currentDirectory);
     }
 
-    /** Returns this plan with a later time, if the authority asks for it. */
+    /** Returns this plan with a later time, if the authority requests that. */
     RenewalPlan notBefore(Instant earliest) {
         return next.isBefore(earliest) ? new RenewalPlan(earliest, failures, directory) : this;
     }

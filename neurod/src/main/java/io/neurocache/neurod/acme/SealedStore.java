@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Small texts in the replicated key-value store that only the nodes of the cluster can read or
- * write, because they are sealed with the cluster's secret. Otherwise everybody with access to the
- * log, a snapshot or the Raft port could take the private keys or answer challenges.
+ * write, because they are sealed with the cluster's secret. Otherwise anyone with access to the
+ * log, a snapshot or the Raft port could take the private keys or pass challenges.
  *
  * <p>All methods but {@link #find} and {@link #setSecret} block.
  */
 final class SealedStore {
     private static final String PREFIX = "neurocache/acme/";
 
-    /** Anybody can ask for a challenge, and Raft's event loop must not fall behind for that. */
+    /** Any client can request a challenge, and Raft's event loop must not be delayed by that. */
     static final int MAX_FINDS = 256;
 
     private final Semaphore finds = new Semaphore(MAX_FINDS);
@@ -35,7 +35,7 @@ final class SealedStore {
      * A stored text.
      *
      * @param content the sealed form, by which {@link #replace} recognizes it
-     * @param text empty if there is none, or if it was sealed with another secret
+     * @param text empty if it is absent, or if it was sealed with another secret
      * @param isCurrent false if it was sealed with a secret that is being replaced
      */
     record Stored(Content content, String text, boolean isCurrent) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param code identifies the reason; docs/guides/explain.md has a paragraph for each
  * @param decider what decided
  * @param field the name of the header field that decided; empty if it is no field
- * @param title a few words
+ * @param title a short phrase
  * @param text one or two sentences
  */
 record Diagnosis(
@@ -41,7 +41,7 @@ record Diagnosis(
         NOT_CACHED,
         /** An error. */
         FAILING,
-        /** Nobody has asked yet. */
+        /** There was no request yet. */
         UNKNOWN;
 
         String text() {
@@ -67,7 +67,7 @@ record Diagnosis(
     /**
      * A suggestion.
      *
-     * @param line to copy; empty if there is none
+     * @param line to copy; empty if nothing needs copying
      * @param target where the line belongs
      */
     record Change(String text, String line, Target target) {
@@ -366,7 +366,7 @@ record Diagnosis(
         return seconds + " s";
     }
 
-    /** Returns the value of the deciding field of the response; null if there is none. */
+    /** Returns the value of the deciding field of the response; null if no field decided. */
     @Nullable String value(Fields response) {
         return field.isEmpty() || decider == Decider.REQUEST ? null : response.first(field);
     }

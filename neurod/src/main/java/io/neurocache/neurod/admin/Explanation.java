@@ -35,8 +35,8 @@ record Explanation(
     /**
      * Explains a report.
      *
-     * @param reported the edges that have told the cluster that they have stored a response. This
-     *     node knows better about itself
+     * @param reported the edges that have reported to the cluster that they have stored a response.
+     *     This node knows better about itself
      */
     static Explanation of(
             UrlReport report,

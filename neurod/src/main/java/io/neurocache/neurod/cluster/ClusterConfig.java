@@ -57,7 +57,7 @@ public final class ClusterConfig {
     /**
      * A version of the file.
      *
-     * @param number 1 or more; 0 if there is none
+     * @param number 1 or more; 0 if no version was applied
      * @param applied when an operator applied it, to the second
      */
     public record Version(long number, Instant applied, String text) {

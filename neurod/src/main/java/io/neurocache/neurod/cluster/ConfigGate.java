@@ -3,8 +3,8 @@ package io.neurocache.neurod.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the daemon when the log has changed the cluster's configuration or certificates, and holds
- * back leases until the daemon has put that change in force.
+ * Notifies the daemon when the log has changed the cluster's configuration or certificates, and
+ * holds back leases until the daemon has applied that change.
  *
  * <p>Changes count only from the first lease on. Until then the applied log may be empty, or older
  * than the files that an earlier process has written.
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class ConfigGate {
-    /** Stands for no change. */
+    /** Represents no change. */
     public static final long NONE = -1;
 
     private volatile @Nullable Runnable follower;
@@ -37,13 +37,13 @@ public final class ConfigGate {
         return isCaughtUp;
     }
 
-    /** Returns the index of the last change if it is not in force yet, else {@link #NONE}. */
+    /** Returns the index of the last change if it is not active yet, else {@link #NONE}. */
     public long pending() {
         // In this order, so that the change is not one from before the first lease.
         return isCaughtUp && changedIndex > enforcedIndex ? changedIndex : NONE;
     }
 
-    /** Records that the changes up to an index are in force, or cannot be used on this node. */
+    /** Records that the changes up to an index are active, or cannot be used on this node. */
     public void enforced(long index) {
         enforcedIndex = index;
     }

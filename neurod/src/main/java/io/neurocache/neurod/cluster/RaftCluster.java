@@ -68,7 +68,7 @@ public final class RaftCluster implements Cluster {
         staleNanos = routes.longestStaleNanos();
     }
 
-    /** Returns what keeps the leases behind the configuration. */
+    /** Returns what delays leases until the configuration is active. */
     public ConfigGate configGate() {
         return configGate;
     }

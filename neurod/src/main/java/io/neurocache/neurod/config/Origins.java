@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * @param clientAuthorities the files with the authorities of clients, for the hosts whose clients
  *     need a certificate
  * @param acme how other hosts get theirs; null for the development authority
- * @param file its path; empty if there is none
+ * @param file its path; empty if no file is used
  */
 public record Origins(
         Routes routes,

@@ -18,7 +18,7 @@ public final class OriginsFile {
     private static final List<String> FILE_KEYS =
             List.of("sites", "listen", "origins", "trusted-proxies", "acme");
 
-    /** Stands for the file that all nodes of a cluster use, which is in no directory. */
+    /** Represents the file that all nodes of a cluster use, which is in no directory. */
     static final Path SHARED = Path.of("origins.yaml of all nodes");
 
     private final Path file;

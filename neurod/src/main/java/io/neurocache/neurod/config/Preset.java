@@ -102,10 +102,10 @@ enum Preset {
     }
 
     /**
-     * Returns the routes of this preset, the rule that asks for it, and the keys of this preset.
-     * All have the conditions of that rule.
+     * Returns the routes of this preset, the rule that selects it, and the keys of this preset. All
+     * have the conditions of that rule.
      *
-     * @param line where it asks for the preset
+     * @param line where it selects the preset
      */
     List<Rule> around(Rule rule, int line, ConfigErrors configErrors) {
         String file = "preset " + text();

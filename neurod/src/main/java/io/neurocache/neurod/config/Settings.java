@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param listen listen address of the edge
  * @param certificates source of the edge's certificate
  * @param limits limits of the edge
- * @param originsFile the file with sites and routes, which SIGHUP reloads; null if there is none
+ * @param originsFile the file with sites and routes, which SIGHUP reloads; null if no file is
+ *     configured
  * @param origins the contents of that file
  * @param drainDelay how long a stopping node keeps accepting connections
  * @param log the log settings

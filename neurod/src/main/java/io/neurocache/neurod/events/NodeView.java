@@ -30,7 +30,7 @@ final class NodeView {
     private int[] occupied = {};
     private int[] classes = {};
 
-    /** Returns the id of its newest event received here, or 0 if there is none. */
+    /** Returns the id of its newest event received here, or 0 if nothing has arrived. */
     long last() {
         return last;
     }

@@ -141,7 +141,7 @@ public final class EvictionManager {
         return scheduleFile;
     }
 
-    /** Returns the schedule of the agent that is in force, or an empty one. */
+    /** Returns the schedule of the agent that is active, or an empty one. */
     public WeightSchedule schedule() {
         return schedule;
     }

@@ -31,8 +31,8 @@ public final class NodeCheck {
     private static final long MIN_FREE_BYTES = 128 << 20;
 
     /**
-     * How long before its end a certificate is a problem, but at most an eighth of its validity.
-     * Certificates that renew themselves do so earlier.
+     * A certificate is reported this long before it expires, or for the last eighth of its validity
+     * if that is shorter. Automatic renewals happen earlier.
      */
     private static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
@@ -43,7 +43,10 @@ public final class NodeCheck {
     private final Supplier<PortSecurity> security;
     private final Path data;
     private final Optional<AccessLog> accessLog;
+
+    /** The last findings about disk and certificates, which are repeated between checks. */
     private final List<Finding> slow = new ArrayList<>();
+
     private long droppedLines;
     private int calls;
 

@@ -260,8 +260,8 @@ public final class MetricsHistory {
     }
 
     /**
-     * Returns the period that a request asks for as JSON: {@code from} and {@code to} in
-     * milliseconds since 1970, by default the last 15 minutes, and {@code step} in seconds.
+     * Returns the period that a request names as JSON: {@code from} and {@code to} in milliseconds
+     * since 1970, by default the last 15 minutes, and {@code step} in seconds.
      *
      * @throws IllegalArgumentException if a parameter is not valid; the message says why
      */

@@ -50,7 +50,7 @@ final class ProcessStatus {
         }
     }
 
-    /** Returns the limit of open files and sockets; null if there is none or it is unknown. */
+    /** Returns the limit of open files and sockets; null if it is unlimited or unknown. */
     static @Nullable Long maxFiles() {
         try {
             for (String line : Files.readAllLines(LIMITS)) {

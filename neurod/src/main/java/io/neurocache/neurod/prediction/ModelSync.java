@@ -51,7 +51,8 @@ final class ModelSync {
     /** Access to the cluster and the cache. */
     interface Cluster {
         /**
-         * Passes the name of the active model, empty if there is none. Not called if it is unknown.
+         * Passes the name of the active model, empty if no model is active. Not called if it is
+         * unknown.
          */
         void activeModel(Consumer<Optional<String>> callback);
 

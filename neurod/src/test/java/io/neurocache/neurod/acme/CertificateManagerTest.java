@@ -38,7 +38,7 @@ final class CertificateManagerTest {
     private static final String OLD = "an-old-secret-of-thirty-two-or-more";
     private static final String NEW = "another-secret-of-thirty-two-or-more";
 
-    /** Refuses connections: nobody listens on port 1. */
+    /** Refuses connections: nothing listens on port 1. */
     private static final Acme ACME =
             new Acme(
                     "ops@example.com",

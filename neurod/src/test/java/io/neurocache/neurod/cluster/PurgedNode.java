@@ -77,7 +77,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         updates.restored(machine.appliedIndex(), machine.purges());
     }
 
-    /** Commits a purge that no node hears of. Its fields are JSON with single quotes. */
+    /** Commits a purge that no node is notified of. Its fields are JSON with single quotes. */
     static KvPurge commit(KvStateMachine machine, String fields) {
         String request = "{'op':'purge','id':1," + fields + "}";
         KvResult.Purged result =

@@ -115,7 +115,7 @@ final class Attackers implements AutoCloseable {
         handler.handshakeFuture().await(DEADLINE_SECONDS, SECONDS);
         channel.writeAndFlush(Unpooled.copiedBuffer(request, ISO_8859_1))
                 .await(DEADLINE_SECONDS, SECONDS);
-        // TLS would go on reading until it has a whole record.
+        // TLS would keep reading until it has a whole record.
         var _ =
                 channel.eventLoop()
                         .submit(() ->
@@ -133,7 +133,7 @@ final class Attackers implements AutoCloseable {
     }
 
     /**
-     * Opens HTTP/3 connections that ask for acknowledgments and give none, until the node closes
+     * Opens HTTP/3 connections that request acknowledgments and give none, until the node closes
      * one or holds 140 MB. Pings that arrive together on one connection would get one ACK frame.
      */
     void sendPings() throws InterruptedException, GeneralSecurityException {

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
-/** Valid and invalid operations, with fields at their limits, and frames that are none. */
+/** Valid and invalid operations, with fields at their limits, and invalid frames. */
 final class HostileRaftClient extends Traffic {
     /** What would be an operator's decision about the nodes of the test, and not an attack. */
     private static final Pattern OF_MEMBERS =
@@ -31,7 +31,7 @@ final class HostileRaftClient extends Traffic {
             }
             socket.getInputStream().readNBytes(random.nextInt(5_000));
         } catch (IOException expected) {
-            // The server closes connections that send no frames, and answers some requests late.
+            // The server closes connections that send no frames, and replies to some requests late.
             random.nextInt();
         }
     }

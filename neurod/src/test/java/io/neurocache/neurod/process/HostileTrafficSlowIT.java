@@ -101,7 +101,7 @@ class HostileTrafficSlowIT {
         }
     }
 
-    /** What a node holds when nobody uses it. */
+    /** What a node holds when no client uses it. */
     private record Held(long bytes, long threads, long descriptors) {
         static Held by(NeurodProcess node) throws Exception {
             try (Stream<Path> open = Files.list(Path.of("/proc/" + node.pid() + "/fd"))) {

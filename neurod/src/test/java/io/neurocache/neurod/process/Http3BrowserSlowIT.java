@@ -84,7 +84,7 @@ final class Http3BrowserSlowIT {
         }
     }
 
-    /** Returns the actual row of the table, or the whole document if there is none. */
+    /** Returns the actual row of the table, or the whole document if the row is missing. */
     private static String shown(String document, String path) {
         int begin = document.indexOf("<tr><td>" + path + "</td>");
         int end = document.indexOf("</tr>", begin);

@@ -208,7 +208,7 @@ class MetricsIT {
             int port = killed.address().port();
             startNanos = System.nanoTime();
             try (FakeOrigin _ = FakeOrigin.startAt(port, FakeOrigin.ok("hello"))) {
-                // Nobody requests a page.
+                // No client requests a page.
                 other.await(() -> !hasProblem(other, "origin-failing"), "the origin is well again");
                 took = Duration.ofNanos(System.nanoTime() - startNanos);
                 System.out.println("the problem ended after " + took.toMillis() + " ms");

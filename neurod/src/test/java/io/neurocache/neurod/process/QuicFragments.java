@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over a client's QUIC connection after the handshake, and sends what no library would:
- * STREAM frames of one byte behind a gap, or PING frames without ever an acknowledgment. Sits
+ * STREAM frames of one byte after a gap, or PING frames without ever an acknowledgment. Sits
  * between the socket and the QUIC codec. Protects its packets with AES-128-GCM (RFC 9001 §5).
  */
 final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylog {

@@ -168,7 +168,7 @@ enum NodeBug implements SimulatedBug {
         NodeLife.live(candidate, null);
     }
 
-    /** Returns whether purges are confirmed soon although a node is cut off. */
+    /** Returns whether purges are confirmed soon although a node is partitioned. */
     private static boolean isStrict(NodePlan plan) {
         return plan.staleMillis() == 0
                 && plan.tuning().longLeasePermille() == 0

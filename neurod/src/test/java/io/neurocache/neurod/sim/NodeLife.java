@@ -340,7 +340,7 @@ final class NodeLife implements Edges {
         return !isCalm && !isStalled;
     }
 
-    /** Lets everything else go on while a thread is stalled: a loop within that of the run. */
+    /** Lets everything else continue while a thread is stalled: a loop within that of the run. */
     void stall(BooleanSupplier isOver) {
         isStalled = true;
         count("stalls");

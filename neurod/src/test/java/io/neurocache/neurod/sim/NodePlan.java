@@ -113,7 +113,7 @@ record NodePlan(
         return tuning.leaseMillis();
     }
 
-    /** Returns whether a node that is cut off serves for longer than a run takes. */
+    /** Returns whether a partitioned node serves for longer than a run takes. */
     boolean servesCutOffForever() {
         return staleMillis == HOUR_MILLIS;
     }

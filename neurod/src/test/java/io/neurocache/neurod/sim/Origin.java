@@ -5,8 +5,8 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 
 /**
- * An origin whose validators never change: it answers 304 to every conditional request, like one
- * that compares the time of a file while a template has changed. Single-threaded.
+ * An origin whose validators never change: it responds with 304 to every conditional request, like
+ * one that compares the time of a file while a template has changed. Single-threaded.
  *
  * <p>A body has the version of its page. A head, also that of a 304, has the version of its time,
  * the tag of the page, and a tag that changes with the version.

@@ -29,7 +29,7 @@ final class PurgeRule {
         /** When it was confirmed. */
         long confirmedNanos = Long.MAX_VALUE;
 
-        /** Of its log entry, if a response has told it. */
+        /** Of its log entry, if a response has reported it. */
         long index = Long.MAX_VALUE;
 
         Order(Purge purge) {
@@ -37,7 +37,7 @@ final class PurgeRule {
         }
     }
 
-    /** An order, and the first version of a page that is newer. */
+    /** A purge, and the first version of a page that is newer. */
     private record Ban(Order order, int version) {}
 
     /**

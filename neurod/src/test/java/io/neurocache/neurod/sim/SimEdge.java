@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * clocks and upstreams. It starts and stops in the order of {@code Node}. Single-threaded.
  *
  * <p>Threads take turns task by task. In addition a request may stall where it reads the clock,
- * while all else goes on, as if its thread had lost the processor.
+ * while all else continues, as if its thread had lost the processor.
  */
 final class SimEdge implements EdgeEnvironment, EdgeClock {
     static final String TOKEN = "a-token-for-the-simulation";

@@ -54,7 +54,7 @@ final class Traffic {
         purges = new PurgeRule(world, plan.pages());
     }
 
-    /** Returns the first number in a text; -1 if there is none. */
+    /** Returns the first number in a text; -1 if it has no digits. */
     static int number(String text) {
         Matcher matcher = NUMBER.matcher(text);
         return matcher.find() ? Integer.parseInt(matcher.group()) : -1;

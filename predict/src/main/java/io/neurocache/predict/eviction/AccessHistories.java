@@ -33,7 +33,7 @@ final class AccessHistories {
     private static final int WORD = 4;
     private static final int NODE_BYTES = 12;
 
-    /** Costs are stored as logarithms in units of 1/8, plus 1 from 0 on; 0 stands for none. */
+    /** Costs are stored as logarithms in units of 1/8, plus 1 from 0 on; 0 means no cost. */
     private static final float COST_SCALE = 8;
 
     /** Number of misses over which the mean cost is taken. */
@@ -54,7 +54,7 @@ final class AccessHistories {
 
     private final OffHeapTable nodes = new OffHeapTable(NODE_BYTES);
 
-    /** Costs of misses, by node. Takes no memory if there are none. */
+    /** Costs of misses, by node. Takes no memory if no cost is known. */
     private final OffHeapTable costs = new OffHeapTable(1);
 
     /** Groups, by node. Takes no memory if no object has one. */

@@ -6,7 +6,7 @@ import io.neurocache.slab.OffHeapTable;
  * Ghost entries: hash and size of evicted objects, from oldest to newest.
  *
  * <p>Ghosts have their own node numbers, unrelated to object ids. Each takes 30 bytes off the heap.
- * There are at most {@value #MAX_GHOSTS}, or 16 MB, whatever the policy asks for; beyond that, the
+ * There are at most {@value #MAX_GHOSTS}, or 16 MB, whatever the policy requests; beyond that, the
  * oldest is dropped for each new one.
  */
 final class Ghosts {

@@ -21,8 +21,8 @@ final class Guard {
     private static final int EXPERTS = Expert.values().length;
 
     /**
-     * Hits per request, by objective, by which the live expert may stay behind indefinitely. It is
-     * larger for bytes and costs: they vary so much that a few requests say little.
+     * Hits per request, by objective, by which the live expert may trail indefinitely. It is larger
+     * for bytes and costs: they vary so much that a few requests say little.
      */
     private static final double OBJECT_MARGIN = 0.003;
 

@@ -202,7 +202,9 @@ final class ObjectTable {
         return lists.newer(node);
     }
 
-    /** Returns a random cached object, uniformly if ids are dense, or NONE if there is none. */
+    /**
+     * Returns a random cached object, uniformly if ids are dense, or NONE if the cache is empty.
+     */
     int randomCached() {
         for (int i = 0; i < ATTEMPTS && cached > 0; i++) {
             int node = MAX_GHOSTS + randomBelow(ids);

@@ -87,7 +87,7 @@ final class CssScanner {
         }
     }
 
-    /** Reads a string up to its closing quote; returns an empty string if there is none. */
+    /** Reads a string up to its closing quote; returns an empty string if the quote is missing. */
     private String string() {
         char quote = text.charAt(at++);
         StringBuilder string = new StringBuilder();

@@ -12,7 +12,7 @@ public enum Role {
     IMAGE(ResourceKind.RESOURCE),
     /** An image that is loaded on scrolling, or one of several sizes. */
     LAZY_IMAGE(ResourceKind.RESOURCE),
-    /** A resource that the page asks browsers to preload. */
+    /** A resource that the page marks as {@code preload}. */
     PREFETCH(ResourceKind.RESOURCE),
     /** An image or font that a style sheet may use. */
     OF_STYLE(ResourceKind.RESOURCE),

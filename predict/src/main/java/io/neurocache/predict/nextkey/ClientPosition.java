@@ -25,7 +25,7 @@ public final class ClientPosition {
         return session == null ? null : nameOf(session.keys[0]);
     }
 
-    /** Returns the client's last page, or null if there is none. */
+    /** Returns the client's last page, or null. */
     public @Nullable String page() {
         return session == null ? null : nameOf(session.pages[0]);
     }

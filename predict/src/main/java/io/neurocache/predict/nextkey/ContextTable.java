@@ -282,7 +282,7 @@ final class ContextTable {
         pool.set(block + rank, moved);
     }
 
-    /** Moves the successors to a block of twice the capacity; returns false if there is none. */
+    /** Moves the successors to a block of twice the capacity; returns false if no block is free. */
     private boolean grow(int at) {
         int room = capacity(at);
         if (room == MAX_SUCCESSORS) {

@@ -33,7 +33,7 @@ final class Sessions {
         return null;
     }
 
-    /** Returns the session of a client, which is created if there is none. */
+    /** Returns the session of a client, which is created if it is new. */
     Session admit(long client) {
         Session found = find(client);
         if (found != null) {

@@ -10,7 +10,10 @@ import java.util.Arrays;
  */
 final class StateTable {
     private static final int MEMORY = 300;
+
+    /** The first outcome moves a probability by 1 / PRIOR of its error. */
     private static final int PRIOR = 3;
+
     private static final float MIN = .0005f;
     private static final float MAX = .999f;
     private static final float[] RATES = new float[MEMORY + 1];
@@ -42,6 +45,7 @@ final class StateTable {
         return logits[state];
     }
 
+    /** Records that a candidate in this state was the next key; this is not a cache hit. */
     void hit(int state) {
         set(state, probabilities[state] + (1 - probabilities[state]) * nextRate(state));
     }

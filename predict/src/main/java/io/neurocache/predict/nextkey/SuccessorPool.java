@@ -32,7 +32,7 @@ final class SuccessorPool {
         return untouched;
     }
 
-    /** Returns a block of 2<sup>{@code log2Room}</sup> successors, or -1 if there is none. */
+    /** Returns a block of 2<sup>{@code log2Room}</sup> successors, or -1 if no block is free. */
     int allocate(int log2Room) {
         int free = firstFree[log2Room];
         if (free != NO_BLOCK) {

@@ -35,7 +35,7 @@ public interface BackgroundModel extends AutoCloseable {
      * #install}.
      *
      * @param directory created if necessary; several daemons may share it
-     * @throws ModelException if there are none for this platform
+     * @throws ModelException if ONNX Runtime has no libraries for this platform
      * @throws IOException if the directory cannot be written
      */
     void unpackLibraries(Path directory) throws IOException;

@@ -1,6 +1,6 @@
 /**
  * Carries events from the edge to the prediction thread. Producers never wait; events are dropped
- * when that thread falls behind.
+ * when that thread lags.
  *
  * <pre>{@code
  * EventRing ring = new EventRing(8_192);

@@ -25,7 +25,7 @@ final class PrefetchPrecision {
         next = 0;
     }
 
-    /** Returns the share of useful prefetches, or 1 if there are none yet. */
+    /** Returns the share of useful prefetches, or 1 if no prefetch has ended yet. */
     double precision() {
         return count == 0 ? 1 : (double) useful.cardinality() / count;
     }

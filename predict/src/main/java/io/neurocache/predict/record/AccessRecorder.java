@@ -208,7 +208,7 @@ public final class AccessRecorder implements AutoCloseable {
             return;
         }
         if (Files.notExists(RecordFormat.file(directory, number))) {
-            // The file was deleted, so nobody could read what is written to it.
+            // The file was deleted, so no process could read what is written to it.
             lost += unwritten;
             abandon();
             return;

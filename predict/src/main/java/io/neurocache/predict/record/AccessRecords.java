@@ -86,7 +86,7 @@ public final class AccessRecords {
             return count;
         }
 
-        /** Returns the length of the entry at an offset in bytes, or 0 if there is none. */
+        /** Returns the length of the entry at an offset in bytes, or 0 if no entry starts there. */
         private int length(int at) {
             if (content.remaining() < RecordFormat.KEY_HEAD_BYTES) {
                 return 0;

@@ -19,7 +19,7 @@ class SampledRecorderTest {
 
     @TempDir Path folder = Path.of("");
 
-    /** Records that each of 1,000 keys is requested so many times in an hour. */
+    /** Records that each of 1,000 keys is requested the given number of times in an hour. */
     private static void record(SampledRecorder recorder, int hour, int times) {
         for (int i = 0; i < 1_000 * times; i++) {
             String key = "https://example.com/" + i % 1_000;

@@ -11,8 +11,8 @@ import io.neurocache.predict.model.ModelFile;
  * @param rejected number of steps skipped because gradients were not finite
  * @param seconds duration of the training
  * @param loss mean loss of the last steps, in nats
- * @param holdoutLoss loss on holdout sessions; NaN if there are none
- * @param holdoutTop1 share of their requests that were predicted; NaN if there are none
+ * @param holdoutLoss loss on holdout sessions; NaN if there are no such sessions
+ * @param holdoutTop1 share of their requests that were predicted; NaN if there are no such sessions
  */
 record TrainingResult(
         PrecisionChoice choice,

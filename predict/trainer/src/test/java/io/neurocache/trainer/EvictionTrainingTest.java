@@ -62,7 +62,7 @@ class EvictionTrainingTest {
     /**
      * Records requests to two sites, a few of which are popular.
      *
-     * @param downHours the shop's origin fails from 1:00 UTC for so many hours each day
+     * @param downHours the shop's origin fails from 1:00 UTC for this many hours each day
      */
     private void record(int days, int downHours) throws IOException {
         SplittableRandom random = new SplittableRandom(1);

@@ -51,7 +51,7 @@ public sealed interface Effect {
     /** The proposal, read or request was rejected and will have no effect. */
     record Refused(long id, Rejection reason, int leader) implements Effect {}
 
-    /** The read can be answered from the current state of the state machine. */
+    /** The read can be served from the current state of the state machine. */
     record ReadReady(long readId, long readIndex) implements Effect {}
 
     /** Read a chunk of the latest snapshot, to send it to a follower. */
@@ -104,7 +104,7 @@ public sealed interface Effect {
 
     /**
      * Stop the server. A true voter leads with a log that contradicts committed entries, so a
-     * majority has forgotten them. Following it would destroy what may be their last copy.
+     * majority has lost them. Following it would destroy what may be their last copy.
      */
     record Diverged(int leader) implements Effect {}
 
@@ -129,7 +129,7 @@ public sealed interface Effect {
         TRANSFERRING,
         /** Another membership change is in progress. */
         CHANGE_IN_PROGRESS,
-        /** A learner that is to become a voter lags too far behind. The caller can retry later. */
+        /** A learner that is to become a voter lags too much. The caller can retry later. */
         NOT_CAUGHT_UP,
         /**
          * No majority of the new voters responds, so the change could not be committed and would

@@ -91,7 +91,7 @@ public sealed interface Event {
 
     /**
      * The state machine cannot apply entries because its disk is full. A leader steps down, since
-     * it could not answer clients, and this server does not campaign until {@link ApplyingResumed}.
+     * it could not serve clients, and this server does not campaign until {@link ApplyingResumed}.
      * The shell keeps the entries that are still to be applied.
      */
     record ApplyingStalled() implements Event {}
@@ -123,7 +123,8 @@ public sealed interface Event {
     record SnapshotRestored(SnapshotMeta snapshot) implements Event {}
 
     /**
-     * What a server tells another one about both their logs, when they connect and every second.
+     * What a server reports to another one about both their logs, when they connect and every
+     * second.
      *
      * @param term the sender's current term
      * @param lastLogIndex the last entry on its disk

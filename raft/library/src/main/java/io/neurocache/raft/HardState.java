@@ -21,7 +21,7 @@ import java.util.List;
 public record HardState(
         long currentTerm, int votedFor, long repairIndex, long repairTerm, Checkpoint checkpoint) {
 
-    /** Stands for no server. */
+    /** Represents no server. */
     public static final int NONE = 0;
 
     /** The state of a new server. */

@@ -102,7 +102,7 @@ public final class Leader implements Role {
         serverState.add(new Effect.Refused(id, reason, serverState.id));
     }
 
-    /** Queues a read until this term has committed an entry and a round is answered. */
+    /** Queues a read until this term has committed an entry and a round is acknowledged. */
     void read(long readId, ReadQueue.Round round) {
         if (reads.isFull()) {
             reject(readId, Rejection.OVERLOADED);
@@ -174,7 +174,7 @@ public final class Leader implements Role {
         replication.adoptConfiguration(log.lastIndex());
     }
 
-    /** Starts a leadership transfer: the target catches up and is then told to campaign (§3.10). */
+    /** Starts a leadership transfer: the target catches up and then gets a TimeoutNow (§3.10). */
     void transfer(Event.TransferRequested request) {
         int to = request.to() == HardState.NONE ? replication.mostUpToDateVoter() : request.to();
         if (isTransferring()) {
@@ -218,7 +218,7 @@ public final class Leader implements Role {
         timeoutNowDue = isTransferring();
     }
 
-    /** Returns whether no round was answered for an election timeout (CheckQuorum). */
+    /** Returns whether no round was acknowledged for an election timeout (CheckQuorum). */
     boolean hasLostQuorum() {
         return serverState.now() - heartbeatRounds.answeredBeganAt()
                 > serverState.config.electionTimeoutTicks();
@@ -375,14 +375,14 @@ public final class Leader implements Role {
         serverState.send(new Message.TimeoutNow(serverState.id, id, serverState.currentTerm()));
     }
 
-    /** Answers the reads whose index will be applied by the end of this step. */
+    /** Releases the reads whose index will be applied by the end of this step. */
     void answerReads() {
         reads.answer();
     }
 
     /**
-     * Ends the term of a removed leader: announces the commit index and tells the most up-to-date
-     * voter to campaign.
+     * Ends the term of a removed leader: announces the commit index and sends TimeoutNow to the
+     * most up-to-date voter to campaign.
      */
     void retire() {
         flush();
@@ -444,7 +444,7 @@ public final class Leader implements Role {
             return round <= answered;
         }
 
-        /** Returns when the latest answered round began, in ticks. */
+        /** Returns when the latest acknowledged round began, in ticks. */
         long answeredBeganAt() {
             return answeredBeganAt;
         }

@@ -23,7 +23,7 @@ final class LogTail {
     private @Nullable Entry[] entries = new Entry[MIN_CAPACITY];
     private long[] endBytes = new long[MIN_CAPACITY];
 
-    /** The index of the oldest entry; {@link #next} if there is none. */
+    /** The index of the oldest entry; {@link #next} if the tail is empty. */
     private long first;
 
     /** The index after the newest entry. */

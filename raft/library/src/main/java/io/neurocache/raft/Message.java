@@ -41,7 +41,7 @@ public sealed interface Message {
     /**
      * Requests a vote (§5.2).
      *
-     * @param transfer whether the leader told the sender to campaign ({@link TimeoutNow}); then
+     * @param transfer whether the leader asked the sender to campaign ({@link TimeoutNow}); then
      *     servers that still hear from that leader reply too
      */
     record RequestVote(
@@ -140,6 +140,6 @@ public sealed interface Message {
             int from, int to, long term, long lastIncludedIndex, long nextOffset, long round)
             implements Message {}
 
-    /** Tells the receiver to start an election immediately, to transfer leadership (§3.10). */
+    /** Asks the receiver to start an election immediately, to transfer leadership (§3.10). */
     record TimeoutNow(int from, int to, long term) implements Message {}
 }

@@ -124,7 +124,7 @@ final class MessageHandler {
 
     /**
      * Adopts a higher term (§5.1), at most {@link #MAX_TERM_ADVANCE} at a time. A server that is
-     * further behind catches up with the next messages; rejecting such terms would lock it out.
+     * that lags more catches up with the next messages; rejecting such terms would lock it out.
      */
     private void adoptTerm(Message message) {
         boolean isTooFar = message.term() - currentTerm() > MAX_TERM_ADVANCE;

@@ -112,8 +112,8 @@ final class Progress {
     }
 
     /**
-     * Returns whether the member has not yet been told that entries are committed which it has, or
-     * which are on their way. A distant member would learn that a round trip later otherwise.
+     * Returns whether the member has not yet been notified that entries are committed which it has,
+     * or which are on their way. A distant member would learn that a round trip later otherwise.
      */
     boolean lacksCommit(long commitIndex) {
         long sent = state == PeerStatus.State.REPLICATE ? nextIndex - 1 : matchIndex;

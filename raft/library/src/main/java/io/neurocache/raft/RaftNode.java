@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  *   Follower      PreCandidate  no contact with a leader for a randomized election timeout, and
  *                               the server can campaign: it has a vote, or loses it only by an
  *                               uncommitted change; its disk works; it is not restoring a snapshot
- *   Follower      Candidate     the leader told it to campaign (TimeoutNow)
+ *   Follower      Candidate     the leader asked it to campaign (TimeoutNow)
  *   PreCandidate  PreCandidate  the election timeout passed without a result
  *   PreCandidate  Candidate     a majority would vote for it; the term increases
  *   Candidate     Leader        a majority voted for it. Without any entry, it needs all votes in
@@ -238,8 +238,8 @@ public final class RaftNode {
 
     /**
      * Returns whether a server is a voter that has lost its disk, because it has another data
-     * directory than in the configuration. It has forgotten its votes and what it acknowledged, so
-     * it must not take part until it is added again.
+     * directory than in the configuration. It has lost its votes and what it acknowledged, so it
+     * must not take part until it is added again.
      */
     public boolean hasLostDisk(Event.Connected server) {
         return serverState.hasLostDisk(server);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Linearizable reads that wait for the leader (§6.4 of the dissertation).
  *
  * <p>One heartbeat round is in flight at a time, however many reads arrive. Reads that arrive in
- * the meantime are batched and share the next round. Once its round is answered, a read waits only
- * until its index has been applied.
+ * the meantime are batched and share the next round. Once its round is acknowledged, a read waits
+ * only until its index has been applied.
  *
  * <p>Limited by {@link RaftConfig#maxWaitingReads}. Confined to the thread that drives the core.
  */
@@ -80,7 +80,7 @@ final class ReadQueue {
         next = new Batch();
     }
 
-    /** Confirms the batch if its round has been answered. */
+    /** Confirms the batch if its round has been acknowledged. */
     void confirm(HeartbeatRounds heartbeatRounds) {
         if (inRound != null && heartbeatRounds.isAnswered(inRound.round)) {
             confirmed.add(inRound);
@@ -88,7 +88,7 @@ final class ReadQueue {
         }
     }
 
-    /** Answers the reads whose index will be applied by the end of this step. */
+    /** Releases the reads whose index will be applied by the end of this step. */
     void answer() {
         while (!confirmed.isEmpty()
                 && confirmed.getFirst().readIndex <= serverState.log.lastApplied()) {

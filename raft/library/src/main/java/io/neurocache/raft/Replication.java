@@ -127,7 +127,7 @@ final class Replication {
 
     /**
      * Processes a rejection: the member's log differs at {@code prevLogIndex}. Goes back to the
-     * last entry that both logs can share, as far as the terms tell (end of §5.3).
+     * last entry that both logs can share, as far as the terms show (end of §5.3).
      */
     void rejected(Progress member, Message.AppendEntriesRejected reply) {
         long prev = reply.prevLogIndex();

@@ -21,7 +21,7 @@ public sealed interface Role permits Follower, Role.PreCandidate, Role.Candidate
     final class Candidate implements Role {
         final Votes votes = new Votes();
 
-        /** Whether the leader of the last term told this server to campaign. */
+        /** Whether the leader of the last term sent this server a TimeoutNow. */
         final boolean transfer;
 
         private boolean requestedVotes;

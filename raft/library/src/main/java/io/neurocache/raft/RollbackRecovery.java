@@ -13,10 +13,10 @@ import java.util.TreeMap;
 /**
  * Notices that this server runs with an older copy of its data, and makes it a safe member again.
  *
- * <p>Such a server has forgotten votes and acknowledgements, and cannot tell by itself. So each
- * server remembers how far the other voters were, and tells them before any other message. One that
- * has gone back ignores all messages until enough voters have reported that one of them was in
- * every majority that it was in. Then it takes their highest term and is {@linkplain
+ * <p>Such a server has lost votes and acknowledgements, and cannot detect that by itself. So each
+ * server remembers how far the other voters were, and reports it to them before any other message.
+ * One that has gone back ignores all messages until enough voters have reported that one of them
+ * was in every majority that it was in. Then it takes their highest term and is {@linkplain
  * HardState#isRepairing repaired} as if it had lost the best of their logs. This is the recovery of
  * B. Liskov, J. Cowling, "Viewstamped Replication Revisited", §4.3.
  *
@@ -74,7 +74,7 @@ final class RollbackRecovery {
         if (!serverState.configuration().isVoter(server) || serverState.hasLostDisk(server)) {
             return;
         }
-        // No more than this server has itself, or the voter might wait for entries that nobody has.
+        // No more than this server has itself, or the voter might wait for missing entries.
         long index = Math.min(report.commitIndex(), committedOnDisk());
         voters.merge(
                 server,

@@ -15,7 +15,7 @@ import java.util.Objects;
 public record SnapshotMeta(
         long lastIncludedIndex, long lastIncludedTerm, Configuration configuration) {
 
-    /** Stands for a missing snapshot. */
+    /** Represents a missing snapshot. */
     public static final SnapshotMeta NONE = new SnapshotMeta(0, 0, Configuration.EMPTY);
 
     /** Checks the ranges. */

@@ -9,7 +9,7 @@ package io.neurocache.raft;
  *   from     to       cause
  *   READING  SENT     the shell has read the chunk
  *   READING  WAITING  the shell could not read it
- *   SENT     READING  the follower replied, or it missed the timeout but has been heard since
+ *   SENT     READING  the follower replied, or it missed the timeout but has sent a message since
  *   WAITING  READING  time has passed
  * </pre>
  *

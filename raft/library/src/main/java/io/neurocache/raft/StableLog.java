@@ -16,7 +16,7 @@ public interface StableLog {
 
     /**
      * Returns the latest installed snapshot, from which the state machine starts; {@link
-     * SnapshotMeta#NONE} if there is none.
+     * SnapshotMeta#NONE} if no snapshot exists.
      */
     SnapshotMeta snapshot();
 

@@ -81,7 +81,7 @@ class ConfigurationsTest {
         configurations.dropBefore(4);
         assertEquals(TWO, configurations.at(4));
         configurations.dropBefore(5);
-        // The oldest remaining configuration also applies to earlier indexes, which nobody may
+        // The oldest remaining configuration also applies to earlier indexes, which no caller may
         // request.
         assertEquals(THREE, configurations.at(4));
         configurations.dropBefore(7);

@@ -3,7 +3,8 @@ package io.neurocache.base;
 /**
  * A bug in NeuroCache itself. Continuing could serve wrong bytes.
  *
- * <p>It is caught only at the top of a thread, which logs it and stops the process.
+ * <p>It is caught only around a unit of work. In Raft it stops the server; in the edge it ends the
+ * request, connection or background task.
  */
 public final class InvariantViolation extends AssertionError {
     private static final long serialVersionUID = 1;

@@ -35,7 +35,7 @@ public final class LruTable<V> {
         return STRING_BYTES + text.length();
     }
 
-    /** Returns the value of a key, which counts as a use; null if there is none. */
+    /** Returns the value of a key, or null. This counts as a use. */
     public @Nullable V get(String key) {
         Entry<V> entry = entries.get(key);
         return entry == null ? null : entry.value();

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * and how the others ended. Also the protocol that the address spoke last. Safe from any thread.
  *
  * <p>A request that an origin has received may have caused work there. Without a limit, a group of
- * slow origins would get each request several times, and become slower. Most origins also go on
+ * slow origins would get each request several times, and become slower. Most origins also continue
  * with a request that is canceled, so the rate of cancellations is limited, too.
  */
 final class AddressLoad {

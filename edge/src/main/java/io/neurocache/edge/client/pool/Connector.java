@@ -20,7 +20,7 @@ sealed interface Connector permits TcpConnector, QuicConnector {
     /**
      * Creates an attempt to open a connection.
      *
-     * @param call gets the connection first; null if there is none in particular
+     * @param call gets the connection first; null if no call has priority
      */
     ConnectAttempt attempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos);
 }

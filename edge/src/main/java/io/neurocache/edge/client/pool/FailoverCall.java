@@ -196,7 +196,7 @@ final class FailoverCall extends PooledCall {
                 };
     }
 
-    /** Returns whether the origin may just not speak HTTP/2, which any client can ask for. */
+    /** Returns whether the origin may just not speak HTTP/2, which any client can trigger. */
     private boolean mayBeWrongProtocol(FailedAttempt failedAttempt) {
         return failedAttempt.kind() != Kind.UNREACHABLE
                 && group.rules().http2() == OriginRules.Http2.AUTO

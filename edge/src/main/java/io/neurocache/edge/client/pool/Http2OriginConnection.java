@@ -46,7 +46,7 @@ final class Http2OriginConnection extends SharedConnection {
 
     private static final int MAX_WINDOW_BYTES = 4 << 20;
 
-    /** No limit: clients that read slowly must not hold up others. */
+    /** No limit: clients that read slowly must not delay others. */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
     /** Writes whole frames; Netty's default of 1 KiB makes sixteen times as many. */

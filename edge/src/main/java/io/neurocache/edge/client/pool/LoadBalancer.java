@@ -52,7 +52,7 @@ final class LoadBalancer {
         };
     }
 
-    /** Returns an order that is the same for all requests of a client. */
+    /** Returns a ranking that is the same for all requests of a client. */
     List<OriginAddress> orderForLogin(OriginGroup group, Caller caller) {
         return group.rules().balance() == OriginRules.Balance.FIRST
                 ? group.addresses()

@@ -532,7 +532,7 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         }
         resume();
         waitsForClient = false;
-        // Keeps nothing of the client's request, for which nobody is charged anymore.
+        // Keeps nothing of the client's request, for which no client is charged anymore.
         listener = null;
         head = new RequestHead(head.method(), head.scheme(), "", "/", Fields.EMPTY);
         dropSentBody();

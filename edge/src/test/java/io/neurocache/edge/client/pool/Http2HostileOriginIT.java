@@ -30,7 +30,7 @@ class Http2HostileOriginIT {
 
     private OriginRig rig = pingingAfter(Duration.ofMinutes(1));
 
-    /** The origin has as long again to answer. */
+    /** The origin has as long again to respond. */
     private static OriginRig pingingAfter(Duration silence) {
         return OriginRig.with(
                 ClientOptions.with(
@@ -216,7 +216,7 @@ class Http2HostileOriginIT {
         }
     }
 
-    /** Without TLS, the origin is told to speak HTTP/2. */
+    /** Without TLS, the origin is configured to speak HTTP/2. */
     @Test
     void anOriginWithoutHttp2IsReported() {
         try (FakeOrigin origin =

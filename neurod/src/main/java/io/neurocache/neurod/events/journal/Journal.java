@@ -200,7 +200,9 @@ final class Journal implements AutoCloseable {
         return -1;
     }
 
-    /** Returns the id of the oldest readable event, above {@link #newest} if there is none. */
+    /**
+     * Returns the id of the oldest readable event, above {@link #newest} if the journal is empty.
+     */
     long oldest() {
         return segments.firstKey();
     }

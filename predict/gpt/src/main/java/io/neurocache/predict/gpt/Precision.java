@@ -22,7 +22,7 @@ public enum Precision {
     /**
      * Returns the precision with a name.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the name is unknown
      */
     static Precision of(String text) {
         for (Precision each : values()) {

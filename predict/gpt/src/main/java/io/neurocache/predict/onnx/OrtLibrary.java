@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Controls where ONNX Runtime's native library is loaded from.
  *
- * <p>By default each process unpacks 28 MB into a new temporary directory, and leaves it behind if
- * it is killed. Unpacked once into our own directory, the library needs no more space, and
+ * <p>By default each process unpacks 28 MB into a new temporary directory, and does not delete it
+ * if it is killed. Unpacked once into our own directory, the library needs no more space, and
  * processes on one machine share its pages. Safe from any thread.
  */
 public final class OrtLibrary {

@@ -56,7 +56,7 @@ final class LogValues {
         }
     }
 
-    /** Returns the first value of a field; empty if there is none. Servers write "-" for that. */
+    /** Returns the first value of a field; empty if it is absent. Servers write "-" for that. */
     String get(LogField field) {
         Range range = Range.of(field);
         for (int slot = range.from(); slot < range.to(); slot++) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Tells people which cache is best for a trace: in a few sentences, with a table of all sizes and
- * what the answer assumes.
+ * Reports which cache is best for a trace: in a few sentences, with a table of all sizes and what
+ * the report assumes.
  */
 final class Answer {
     private static final long MINUTE = 60;
@@ -29,7 +29,7 @@ final class Answer {
     private final List<ReplayRow> rows;
     private final ReplayRow best;
 
-    /** Creates the answer from the results of all sizes, the smallest first. */
+    /** Creates the report from the results of all sizes, the smallest first. */
     Answer(Trace trace, ReplayOptions options, List<ReplayRow> rows) {
         this.trace = trace;
         this.options = options;

@@ -21,7 +21,7 @@ public sealed interface CacheSize {
     /** See {@link #steps}. */
     int MIN_STEPS = 3;
 
-    /** How many of the largest objects a simulated cache must hold to stand for a larger one. */
+    /** How many of the largest objects a simulated cache must hold to represent a larger one. */
     double MIN_OBJECTS = 10;
 
     /** Returns the capacity for a trace, at least 1. */

@@ -20,7 +20,7 @@ public record OutageComparison(double saved, double worstSaved, List<Row> rows) 
     /** The columns of {@link #table}. */
     static final List<String> HEADER = List.of("policy", "failed", "fetched", "cost");
 
-    /** What an agent has to save to be in force. */
+    /** What an agent has to save to become active. */
     private static final double MIN_SAVED = .02;
 
     /** How often the learned policy is replayed, each time with other random choices. */

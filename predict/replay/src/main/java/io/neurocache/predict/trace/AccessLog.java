@@ -23,7 +23,10 @@ final class AccessLog {
 
     private static final int PROGRESS_LINES = 1 << 15;
 
-    /** How far a request may be behind an earlier one: servers log long downloads at their end. */
+    /**
+     * How far a request may be dated before its predecessor: servers log long downloads at their
+     * end.
+     */
     private static final long MAX_DELAY_SECONDS = 3_600;
 
     private final String name;

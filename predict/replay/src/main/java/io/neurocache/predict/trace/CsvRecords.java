@@ -27,7 +27,7 @@ final class CsvRecords {
         this.in = in;
     }
 
-    /** Moves to the next record; returns false if there is none. */
+    /** Moves to the next record; returns false if the input has ended. */
     boolean next() throws IOException {
         while (in.peek() == '\n' || in.peek() == '\r') {
             in.take();

@@ -15,7 +15,7 @@ final class RecordTrace {
     /**
      * Reads a directory of access records, even while the daemon is writing.
      *
-     * @throws TraceException if there are none
+     * @throws TraceException if it has no records
      */
     static Trace read(String name, Path directory) throws IOException {
         TraceBuilder trace = new TraceBuilder(name);

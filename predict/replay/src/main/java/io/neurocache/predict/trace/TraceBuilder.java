@@ -41,8 +41,12 @@ public final class TraceBuilder {
     /** By key: how many response times are known. */
     private int[] timed = {};
 
+    /** Whether any request had a size. */
     boolean sized;
+
     long badLines;
+
+    /** Whether the input ended unexpectedly. */
     boolean isCut;
 
     /** How many lines of a log are not requests of the trace. */
@@ -52,7 +56,10 @@ public final class TraceBuilder {
     int halvings;
 
     long removedRequests;
+
+    /** How many of the removed requests had a size. */
     long removedSized;
+
     double removedBytes;
 
     /** The latest time in an access log. */
@@ -93,7 +100,7 @@ public final class TraceBuilder {
                 LogEntry.UNKNOWN);
     }
 
-    /** Adds a request that took some microseconds, or {@link LogEntry#UNKNOWN}. */
+    /** Adds a request; {@code took} is in microseconds, or {@link LogEntry#UNKNOWN}. */
     void add(long atTime, byte[] byClient, byte[] forKey, long bytes, long took) {
         if (halvings > 0 && !isSampled(StringTable.hash(forKey, 0, forKey.length))) {
             removedRequests++;
@@ -178,7 +185,10 @@ public final class TraceBuilder {
         return halvings == 0 || ((hash * SPREAD) >>> (Long.SIZE - halvings)) == 0;
     }
 
-    /** Removes half of the keys with all their requests, and the clients, who are incomplete. */
+    /**
+     * Removes half of the keys with all their requests, and all clients: their sessions would have
+     * gaps.
+     */
     private void halve() {
         halvings++;
         StringTable all = keys;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Under changing workloads the learned policy may lose some requests while it adapts, but never
- * falls far behind.
+ * does much worse.
  */
 class LearnedPolicyRegretTest {
     private static final int REQUESTS = 60_000;

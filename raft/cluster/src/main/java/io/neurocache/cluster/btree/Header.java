@@ -37,7 +37,7 @@ record Header(
 
     /**
      * Reads the header with this mark and clears it, so that a crash from now on leaves none.
-     * Returns null if there is none, or if any page is damaged.
+     * Returns null if it is missing, or if any page is damaged.
      */
     static @Nullable Header take(Pages pages, long mark) throws IOException {
         if (pages.fileBytes() == 0) {

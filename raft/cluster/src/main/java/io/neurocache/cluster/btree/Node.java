@@ -95,7 +95,7 @@ final class Node {
 
     /**
      * Returns the index of the cell with this key, the first {@code keyLength} bytes of the array;
-     * {@code -(insertion point) - 1} if there is none.
+     * {@code -(insertion point) - 1} if the key is absent.
      */
     static int find(ByteBuffer page, int base, byte[] key, int keyLength) {
         int low = 0;

@@ -23,7 +23,7 @@ import java.util.Arrays;
  * modified, so a view keeps its own.
  */
 final class Pages implements AutoCloseable {
-    /** Stands for no page, since the first page of a file is its header. */
+    /** Represents no page, since the first page of a file is its header. */
     static final int NONE = 0;
 
     private static final int CHUNK_SHIFT = 24;

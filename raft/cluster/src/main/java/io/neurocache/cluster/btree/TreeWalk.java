@@ -63,7 +63,7 @@ final class TreeWalk {
         return value;
     }
 
-    /** Returns the value of a key; null if there is none. */
+    /** Returns the value of a key; null if it is absent. */
     static byte @Nullable [] find(ByteBuffer[] chunks, int root, byte[] key, int keyLength) {
         int page = root;
         ByteBuffer buffer = Pages.buffer(chunks, page);

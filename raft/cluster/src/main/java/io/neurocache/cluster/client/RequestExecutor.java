@@ -27,7 +27,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a server that can answer a request: follows redirects to the leader and retries.
+ * Finds a server that can serve a request: follows redirects to the leader and retries.
  *
  * <p>A call consists of rounds. In a round, each server is tried at most once: first the one that
  * was used last, then the endpoints in order. A redirect moves the leader to the front; more than

@@ -127,7 +127,7 @@ public record CacheEntry(
         return new CacheEntry(key, object, accessCount, lastUse, index, putIndex, version, fewer);
     }
 
-    /** Returns a copy with only those members that match; there may be none. */
+    /** Returns a copy with only those members that match; it may be empty. */
     public CacheEntry restrictedTo(IntPredicate members) {
         int[] held = Arrays.stream(edges).filter(members).toArray();
         return held.length == edges.length

@@ -158,7 +158,7 @@ public sealed interface EdgeRequest extends Request {
      * key and a placement at the same index; servers only. A retry has no effect.
      *
      * @param member the member that got the upload
-     * @param version tells the upload from others of the key, not negative
+     * @param version distinguishes the upload from others of the key, not negative
      * @param members the others that have staged it
      */
     @JsonTypeName("supersede")

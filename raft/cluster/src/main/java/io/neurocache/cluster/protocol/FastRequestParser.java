@@ -139,7 +139,9 @@ final class FastRequestParser {
         return skip('"') && Utf8.isValid(bytes, from[field], to[field]);
     }
 
-    /** Parses digits without a sign or leading zeros; returns -1 if there are none or too many. */
+    /**
+     * Parses digits without a sign or leading zeros; returns -1 if there are no digits or too many.
+     */
     private long number() {
         int start = position;
         long value = 0;

@@ -40,7 +40,7 @@ final class CacheCoordinator {
     /**
      * Creates a coordinator.
      *
-     * @param cache the local cache, or null if there is none
+     * @param cache the local cache, or null if the server has no cache
      * @param transport delivers requests to the leader
      */
     CacheCoordinator(
@@ -216,7 +216,7 @@ final class CacheCoordinator {
         return leases.isRegistered(request) ? new Reply.Leased(readIndex) : BEHIND;
     }
 
-    /** Replies to a question about a purge whose read index has been applied. */
+    /** Replies to a query about a purge whose read index has been applied. */
     Reply pending(long index, long readIndex, long nowNanos) {
         return index > readIndex
                 ? new Reply.Failed(ErrorCode.NOT_FOUND, "the log has no entry " + index)

@@ -50,7 +50,7 @@ public interface CacheListener {
      * Called before a granted lease is used, and again until it returns true.
      *
      * @param index the index of the lease, which has been applied
-     * @return whether the node's configuration up to that index is in force
+     * @return whether the node's configuration up to that index is active
      */
     default boolean isConfigured(long index) {
         return true;

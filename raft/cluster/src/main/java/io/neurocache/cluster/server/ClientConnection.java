@@ -98,7 +98,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         return isAdmitted;
     }
 
-    /** Nobody reads the replies of a closed connection, so they need not be created either. */
+    /** No client reads the replies of a closed connection, so they need not be created either. */
     @Override
     public boolean isFull() {
         return connection.isClosed()

@@ -118,8 +118,8 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     }
 
     /**
-     * Ends the edge's lease and tells the leader, so that no purge waits for this node. Without a
-     * leader the lease is kept for the next process.
+     * Ends the edge's lease and notifies the leader, so that no purge waits for this node. Without
+     * a leader the lease is kept for the next process.
      *
      * @return completes when that is done, which may be never
      */

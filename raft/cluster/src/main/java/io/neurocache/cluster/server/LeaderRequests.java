@@ -31,7 +31,7 @@ final class LeaderRequests {
     /**
      * Stop accepting requests at this many bytes in flight. It is as much as a leader and all its
      * followers can apply within a retry interval. With more, retries would keep the first attempts
-     * from ever being answered.
+     * from ever getting a reply.
      */
     private static final long MAX_BYTES = 2 << 20;
 

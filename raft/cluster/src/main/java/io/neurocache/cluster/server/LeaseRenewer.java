@@ -120,7 +120,7 @@ final class LeaseRenewer {
     }
 
     /**
-     * Ends the lease for good and tells the leader, then runs the callback. Without a leader the
+     * Ends the lease for good and notifies the leader, then runs the callback. Without a leader the
      * lease is kept, so that the next process can serve.
      */
     void returnLease(Runnable callback) {

@@ -15,7 +15,7 @@ interface LeaseStore {
      */
     record Saved(long endNanos, long staleNanos, long index, long term) {}
 
-    /** Returns the last that was saved; null if there is none, or if it may not be the last. */
+    /** Returns the last that was saved; null if nothing was saved, or if it may not be the last. */
     @Nullable Saved load();
 
     /** Replaces it. After this call, {@link #load} never returns an earlier one. */

@@ -40,7 +40,7 @@ final class LeaseTable {
         /** What it must acknowledge before it gets another lease. */
         long required;
 
-        /** Whether a purge has waited for it in vain since it last made progress. */
+        /** Whether a purge has waited for it without success since it last made progress. */
         boolean isOverdue;
 
         /** Whether this leader has proposed that its lease has ended. */

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Purges that this server, as the leader, has applied but not answered. Each waits a short time for
- * the nodes that have a lease. Bounded by the core's limit for uncommitted entries and by the
+ * Purges that this server, as the leader, has applied but not replied to. Each waits a short time
+ * for the nodes that have a lease. Bounded by the core's limit for uncommitted entries and by the
  * number of requests in flight. Event loop only.
  */
 final class PendingPurges {

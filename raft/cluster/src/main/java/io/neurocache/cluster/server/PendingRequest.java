@@ -8,7 +8,7 @@ import io.neurocache.raft.server.Confirmation;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 
-/** A request that has not been answered yet. It gets exactly one reply. Event loop only. */
+/** A request that has no reply yet. It gets exactly one reply. Event loop only. */
 final class PendingRequest implements Confirmation {
     private static final Reply FULL =
             new Reply.Failed(ErrorCode.OVERLOADED, "too many replies are waiting to be sent");
@@ -27,7 +27,7 @@ final class PendingRequest implements Confirmation {
         /** Sends the only reply to a request. */
         void reply(PendingRequest pendingRequest, Reply reply);
 
-        /** Returns whether there is no room for a reply that may be large. */
+        /** Returns whether there is no space for a reply that may be large. */
         default boolean isFull() {
             return false;
         }
@@ -98,7 +98,7 @@ final class PendingRequest implements Confirmation {
     }
 
     /**
-     * Sends the reply. Later calls do nothing: a request that failed halfway has been answered, but
+     * Sends the reply. Later calls do nothing: a request that failed halfway has had its reply, but
      * may still be in a queue.
      */
     void reply(Reply reply) {

@@ -236,7 +236,7 @@ final class RequestHandler implements ReplicatedState.Listener {
         }
     }
 
-    /** Replies to a request that the cluster has confirmed. Writes are answered when applied. */
+    /** Replies to a request that the cluster has confirmed. Writes get their reply when applied. */
     private Reply replyTo(Request request, long index) {
         return switch (request) {
             case KvRequest.Get get -> state.kv().get(get, index);

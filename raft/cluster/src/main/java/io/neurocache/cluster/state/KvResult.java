@@ -39,7 +39,7 @@ public sealed interface KvResult {
     /** Edges should prefetch objects. */
     record Prefetch(long index, EdgeRequest.Prefetch prefetch) implements KvResult {}
 
-    /** Nothing was changed: the command is invalid, or too old to tell whether it is a retry. */
+    /** Nothing was changed: the command is invalid, or too old to decide whether it is a retry. */
     record Rejected(ErrorCode code, String message) implements KvResult {}
 
     /** Converts the result to a reply. */

@@ -161,7 +161,7 @@ public final class KvStateMachine {
         return table.size() - catalog.count() - purges.count();
     }
 
-    /** Returns the catalog entry of a cached object, or null if there is none. */
+    /** Returns the catalog entry of a cached object, or null if it is not listed. */
     public @Nullable CacheEntry cacheEntry(ByteString key) {
         return catalog.get(key);
     }

@@ -49,7 +49,7 @@ public final class PurgeHistory {
         this.maxBytes = maxBytes;
     }
 
-    /** Returns the index of the last purge that was dropped; 0 if there is none. */
+    /** Returns the index of the last purge that was dropped; 0 if no purge was dropped. */
     public long lastDropped() {
         return lastDropped;
     }

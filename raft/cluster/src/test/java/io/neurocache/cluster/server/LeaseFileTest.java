@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lease is resumed only if nothing can have changed behind the node's back. */
+/** A lease is resumed only if nothing can have changed unnoticed by the node. */
 class LeaseFileTest {
     private static final LeaseStore.Saved SAVED = new LeaseStore.Saved(-5, 6, 7, 8);
 

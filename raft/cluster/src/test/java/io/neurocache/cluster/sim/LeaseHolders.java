@@ -39,7 +39,7 @@ final class LeaseHolders implements Edges {
         chosenStaleNanos.put(id, time.toNanos());
     }
 
-    /** Sets whether the edges have put the configuration in force. */
+    /** Sets whether the edges have applied the configuration. */
     void setConfigured(boolean configured) {
         isConfigured = configured;
     }

@@ -174,7 +174,7 @@ final class LeasedCluster implements AutoCloseable {
         return assertInstanceOf(Reply.Purged.class, purgeThrough(leader()));
     }
 
-    /** Asks again which nodes a purge waits for. */
+    /** Checks again which nodes a purge waits for. */
     List<Integer> pending(Reply.Purged purge) {
         Reply reply = ask(leader(), id -> new LeaseRequest.Pending(id, purge.index()));
         return nodes(assertInstanceOf(Reply.Purged.class, reply));

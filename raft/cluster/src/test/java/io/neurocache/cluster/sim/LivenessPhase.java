@@ -11,7 +11,7 @@ import java.util.List;
  * Single-threaded.
  */
 final class LivenessPhase {
-    /** After an outage of any length. A connection is given up after 3 s without a reply. */
+    /** After an outage of any length. A connection is closed after 3 s without a reply. */
     private static final int LEADER_SECONDS = 10;
 
     private static final int SERVED_SECONDS = 20;

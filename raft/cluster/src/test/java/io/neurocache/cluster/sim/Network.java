@@ -157,7 +157,7 @@ public final class Network {
      * Opens a connection.
      *
      * @param failed called if the other host refuses it. If it does not respond, the caller has to
-     *     give up by itself
+     *     time out by itself
      */
     void connect(int from, int to, Socket caller, Consumer<String> failed) {
         if (to <= 0 || to >= hosts) {

@@ -60,7 +60,7 @@ final class ServerRules {
         checkedTo[id] = 0;
     }
 
-    /** Forgets a server whose disk was replaced. */
+    /** Drops the state of a server whose disk was replaced. */
     void replaced(int id) {
         terms[id] = 0;
         votes.keySet().removeIf(key -> key % 256 == id);

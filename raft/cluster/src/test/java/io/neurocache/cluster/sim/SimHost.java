@@ -248,7 +248,7 @@ public final class SimHost implements ClusterListener {
                 .withLease(lease);
     }
 
-    /** Kills the process. The kernel tells the other ends of its connections. */
+    /** Kills the process. The kernel notifies the other ends of its connections. */
     void kill() {
         SimProcess killed = process;
         SimulatedServer of = server;

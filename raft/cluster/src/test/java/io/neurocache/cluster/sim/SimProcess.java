@@ -73,7 +73,7 @@ final class SimProcess implements SimulatedServer.Surroundings {
             super(null, Thread.currentThread(), LocalIoHandler.newFactory(), new Clock(host));
         }
 
-        /** Returns how long it is until the next scheduled task; -1 if there is none. */
+        /** Returns how long it is until the next scheduled task; -1 if nothing is scheduled. */
         long idleNanos() {
             return nextScheduledTaskNano();
         }
@@ -198,8 +198,8 @@ final class SimProcess implements SimulatedServer.Surroundings {
         }
 
         /**
-         * Lets everything else go on while the writer waits for space. It can wait anywhere in its
-         * work, so this is a loop within the loop of the simulation.
+         * Lets everything else continue while the writer waits for space. It can wait anywhere in
+         * its work, so this is a loop within the loop of the simulation.
          */
         @Override
         public long await(Condition signal, long nanos) {

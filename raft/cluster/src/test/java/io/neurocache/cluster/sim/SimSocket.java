@@ -32,8 +32,8 @@ final class SimSocket extends AbstractChannel implements Network.Socket {
     private static final int MAX_READ_BYTES = 64 << 10;
 
     /**
-     * Without pools, a killed server leaves nothing behind. Direct buffers and the search for leaks
-     * would take more time than everything else; tests with real sockets have them.
+     * Without pools, a killed server leaks nothing. Direct buffers and the search for leaks would
+     * take more time than everything else; tests with real sockets have them.
      */
     private static final ByteBufAllocator ALLOCATOR =
             new AbstractByteBufAllocator(false) {

@@ -62,7 +62,10 @@ final class Connections {
         }
     }
 
-    /** Queues a frame on the connection that this server made to us; false if there is none. */
+    /**
+     * Queues a frame on the connection that this server made to us; false if it has made no
+     * connection.
+     */
     boolean send(int to, PeerFrame frame) {
         PortConnection connection = connectionTo(to);
         if (connection == null) {

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * Runs a server's {@link Replica} on the event loop, and gives the application access to it. It
  * batches requests and output, and stops the server after an error that it cannot contain.
  *
- * <p>The event loop also serves the Raft port, so that a request is read, proposed and answered on
- * a single thread. Requests that arrive in the same event loop iteration share a proposal, a read,
- * a write to the log and one flush per connection. Event loop only.
+ * <p>The event loop also serves the Raft port, so that a request is read, proposed and replied to
+ * on a single thread. Requests that arrive in the same event loop iteration share a proposal, a
+ * read, a write to the log and one flush per connection. Event loop only.
  */
 public final class Driver {
     private static final Logger log = LoggerFactory.getLogger(Driver.class);

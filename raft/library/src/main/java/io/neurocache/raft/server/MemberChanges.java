@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out changes of the members that this leader is asked for, one at a time.
+ * Carries out changes of the members that clients request from this leader, one at a time.
  *
  * <p>A new voter joins as a learner and is promoted once it has caught up. A voter without the log
  * would count towards majorities that it cannot serve.

@@ -229,7 +229,7 @@ public final class PortConnection implements FrameReceiver {
     @Override
     public void inputClosed() {
         isInputClosed = true;
-        // Requests that were received while reading was paused are answered too.
+        // Requests that were received while reading was paused get replies too.
         connection().deliverAll();
         closeIfDone();
     }

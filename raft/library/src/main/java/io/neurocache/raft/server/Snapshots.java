@@ -143,7 +143,7 @@ public final class Snapshots {
         return isBusy || !isUpToDate() ? SnapshotMeta.NONE : node.appliedSnapshot();
     }
 
-    /** Returns the last index in the current snapshot; 0 if there is none. */
+    /** Returns the last index in the current snapshot; 0 if no snapshot exists. */
     public long index() {
         return store.current().lastIncludedIndex();
     }

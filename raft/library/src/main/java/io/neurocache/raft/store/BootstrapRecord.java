@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * <p>Until the log has a configuration, the server uses the members from its settings. If those
  * changed between two starts, two clusters could emerge and one could overwrite entries that the
  * other acknowledged. This record makes such a start fail. It is text, with a line for each fact
- * and a CRC-32C of all previous lines. The line of the learners is omitted if there are none.
+ * and a CRC-32C of all previous lines. The line of the learners is omitted if the cluster has no
+ * learners.
  *
  * <p>Immutable; safe from any thread.
  *
@@ -54,7 +55,7 @@ public record BootstrapRecord(
     }
 
     /**
-     * Compares the settings of a server with the record. Creates the record if there is none and
+     * Compares the settings of a server with the record. Creates the record if it is missing and
      * the log is empty.
      *
      * @param disk has the record

@@ -101,7 +101,7 @@ final class DamagedLog {
         return hardState;
     }
 
-    /** Returns the latest readable configuration; empty if there is none. */
+    /** Returns the latest readable configuration; empty if the files have no configuration. */
     Configuration configuration() {
         return configuration;
     }

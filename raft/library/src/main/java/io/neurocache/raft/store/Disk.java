@@ -77,7 +77,7 @@ public interface Disk {
         /**
          * Does the next piece of work.
          *
-         * @param maxWaitNanos how long to wait if there is none
+         * @param maxWaitNanos how long to wait if the queue is empty
          * @return false if the writer has ended; it must not be called again
          */
         boolean runOnce(long maxWaitNanos);

@@ -284,7 +284,7 @@ final class HardStateFiles implements Closeable {
     /**
      * Records that this segment may hold entries from now on, and which one the log ends with.
      *
-     * @param lastIndex the index of the last entry on disk; 0 if there is none
+     * @param lastIndex the index of the last entry on disk; 0 if the log is empty
      * @param lastTerm the term of that entry
      */
     void keepGeneration(int generation, long lastIndex, long lastTerm) throws IOException {

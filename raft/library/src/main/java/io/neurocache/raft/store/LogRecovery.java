@@ -259,7 +259,7 @@ final class LogRecovery {
          * @param isEnded whether the segment was completed
          * @param isSealed whether the last record is a seal
          * @param tornEnd the end of valid records of a torn batch after {@code end}; {@code end} if
-         *     there are none. They must be overwritten before anything is appended. Otherwise a
+         *     no batch is torn. They must be overwritten before anything is appended. Otherwise a
          *     later record that ends exactly where one of them starts would make it valid again
          */
         record Scanned(int end, boolean isEnded, boolean isSealed, int tornEnd) {}
@@ -296,7 +296,7 @@ final class LogRecovery {
             return new Scanned(end, false, last != null && last.isSeal(), tornEnd);
         }
 
-        /** Searches the rest of the segment for records that tell something about its end. */
+        /** Searches the rest of the segment for records that reveal its end. */
         private static int tornEnd(RecordReader reader, int end, @Nullable LogRecord first)
                 throws IOException {
             int tornEnd = first == null ? end : end + LogRecord.HEAD_BYTES;

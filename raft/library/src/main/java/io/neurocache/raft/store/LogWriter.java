@@ -67,7 +67,7 @@ final class LogWriter implements Disk.Writer {
 
     private long fillWaitNanos;
 
-    /** How many bytes the next spare segment lags behind the log. */
+    /** How many bytes the next spare segment trails the log. */
     private long spareLagBytes;
 
     /** The files that the writer uses. They are opened before it starts and closed when it ends. */

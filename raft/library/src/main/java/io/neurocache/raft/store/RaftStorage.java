@@ -86,7 +86,7 @@ public final class RaftStorage implements AutoCloseable {
 
     /**
      * Opens the directory of a node, or creates it. Takes time proportional to the size of the log,
-     * and to create a first segment if there is none.
+     * and to create a first segment if the log is new.
      *
      * @param nanoClock a monotonic clock in nanoseconds, safe from any thread
      * @throws StorageException if the files are damaged or belong to another node
@@ -285,7 +285,7 @@ public final class RaftStorage implements AutoCloseable {
 
     /**
      * Installs the received snapshot and drops the whole log. {@link #log} shows that immediately;
-     * {@link StorageListener#restored} tells when it is on disk.
+     * {@link StorageListener#restored} reports when it is on disk.
      */
     public void restore(SnapshotMeta snapshot) throws IOException {
         confine();
@@ -381,7 +381,8 @@ public final class RaftStorage implements AutoCloseable {
      *
      * @param isNew whether the directory was empty
      * @param firstIndex the index of the first entry after the snapshot
-     * @param lastIndex the index of the last entry; less than {@code firstIndex} if there is none
+     * @param lastIndex the index of the last entry; less than {@code firstIndex} if the segment is
+     *     empty
      * @param segments the number of valid log files
      * @param isTailTorn whether an unacknowledged batch was truncated
      * @param isLogSuperseded whether the snapshot replaced the whole log

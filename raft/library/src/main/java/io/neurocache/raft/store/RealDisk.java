@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  */
 final class RealDisk implements Disk {
     private static final long IDLE_SECONDS = 1;
+
+    /** Queued background tasks. Beyond that, the caller runs the task itself. */
     private static final int MAX_WAITING = 64;
+
     static final RealDisk INSTANCE = new RealDisk();
 
     private final Executor background = newBackground();

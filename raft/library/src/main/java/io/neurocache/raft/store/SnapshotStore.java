@@ -103,7 +103,8 @@ public final class SnapshotStore implements Closeable {
     }
 
     /**
-     * Returns the metadata of the installed snapshot; {@link SnapshotMeta#NONE} if there is none.
+     * Returns the metadata of the installed snapshot; {@link SnapshotMeta#NONE} if no snapshot is
+     * installed.
      */
     public SnapshotMeta current() {
         Source source = current;
@@ -129,7 +130,7 @@ public final class SnapshotStore implements Closeable {
         damage = null;
     }
 
-    /** Returns the compressed size of the snapshot in bytes; 0 if there is none. */
+    /** Returns the compressed size of the snapshot in bytes; 0 if no snapshot exists. */
     public long sizeBytes() {
         Source source = current;
         return source == null ? 0 : source.size();

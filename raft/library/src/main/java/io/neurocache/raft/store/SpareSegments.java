@@ -73,7 +73,7 @@ final class SpareSegments implements Closeable {
 
     /**
      * Starts to write the next chunk of a spare segment, unless one is in progress. {@link
-     * #isReady} tells when a spare is complete.
+     * #isReady} reports when a spare is complete.
      *
      * @throws StorageException of kind DISK_FULL if there is no space for this chunk or the last
      *     one; retry later

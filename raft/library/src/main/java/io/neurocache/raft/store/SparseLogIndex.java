@@ -78,7 +78,7 @@ final class SparseLogIndex {
         lastIndex = index;
     }
 
-    /** Returns the index of the last compacted entry; 0 if there is none. */
+    /** Returns the index of the last compacted entry; 0 if nothing was compacted. */
     long baseIndex() {
         return baseIndex;
     }
@@ -164,7 +164,9 @@ final class SparseLogIndex {
         return runs.get(low).place(index);
     }
 
-    /** Returns the oldest segment with valid entries, or {@code otherwise} if there is none. */
+    /**
+     * Returns the oldest segment with valid entries, or {@code otherwise} if no segment has any.
+     */
     int firstGeneration(int otherwise) {
         return runs.isEmpty() ? otherwise : runs.getFirst().generation;
     }

@@ -53,7 +53,7 @@ public final class ConnectionMemory {
         return isHeld;
     }
 
-    /** Releases a request that has been answered, even after the connection was closed. */
+    /** Releases a request that has its reply, even after the connection was closed. */
     public void releaseRequest(long bytes) {
         buffers.addRequestBytes(-bytes);
         release(bytes);

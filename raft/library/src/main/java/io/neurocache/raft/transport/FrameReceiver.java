@@ -16,7 +16,7 @@ public interface FrameReceiver {
      */
     void frame(byte[] bytes, int offset, int length);
 
-    /** Invalid input; {@link WireException#isFramingLost} tells whether more frames can follow. */
+    /** Invalid input; {@link WireException#isFramingLost} says whether more frames can follow. */
     void malformed(WireException malformed);
 
     /** The socket accepts output again. */

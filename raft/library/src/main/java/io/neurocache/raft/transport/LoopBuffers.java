@@ -9,8 +9,8 @@ import java.net.InetSocketAddress;
  * memory for clients. When that is short, the address that holds most loses a connection.
  * Connections of members are not charged, and so never lose.
  *
- * <p>A quarter of the memory is for {@link PendingHandshakes}, so that strangers cannot displace
- * clients that are authenticated.
+ * <p>A quarter of the memory is for {@link PendingHandshakes}, so that unauthenticated clients
+ * cannot displace clients that are authenticated.
  *
  * <p>Event loop only.
  */
@@ -32,7 +32,7 @@ public final class LoopBuffers {
     private byte[] array = new byte[READ_BYTES];
     private long requestBytes;
 
-    /** Creates empty buffers, with so many bytes for all that clients make a server hold. */
+    /** Creates empty buffers, with the given limit for all that clients make a server hold. */
     public LoopBuffers(long memoryBytes) {
         this.handshakeBytes = memoryBytes / HANDSHAKES_DIVISOR;
         this.clientBytes = memoryBytes - handshakeBytes;
@@ -65,7 +65,7 @@ public final class LoopBuffers {
         return clientBytes / MAX_CONNECTIONS;
     }
 
-    /** Requests in flight leave as much as they take, for the frames that wait behind them. */
+    /** Requests in flight leave as much as they take, for the frames that wait after them. */
     boolean isShort() {
         return budget.available() < requestBytes + clientBytes / RESERVE_DIVISOR;
     }

@@ -224,7 +224,7 @@ public final class PeerLink {
 
     /**
      * Returns the shortest of the last round trips, also of earlier connections; 0 before the
-     * first. Longer ones tell of a pause or a lost packet, not of the distance.
+     * first. Longer ones indicate a pause or a lost packet, not of the distance.
      */
     public long roundTripNanos() {
         return roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);

@@ -25,16 +25,16 @@ import javax.net.ssl.SSLEngine;
 public final class PortPipelines {
     private static final int KEEP_ALIVE_SECONDS = 15;
 
-    /** A connection with its handlers. */
+    /** The estimated memory of a connection with its handlers, which is charged to its client. */
     private static final int CONNECTION_BYTES = 2 << 10;
 
-    /** The same with an engine and an incomplete record. */
+    /** The same with a TLS engine and an incomplete TLS record. */
     private static final int TLS_CONNECTION_BYTES = 24 << 10;
 
     /** A connection and the frames of the secret's handshake. */
     private static final int HANDSHAKE_BYTES = 6 << 10;
 
-    /** The JDK also collects a message of up to 32 KiB. */
+    /** During a TLS handshake, the JDK also buffers a message of up to 32 KiB. */
     private static final int TLS_HANDSHAKE_BYTES = TLS_CONNECTION_BYTES + (32 << 10);
 
     private final Supplier<PortSecurity> security;
@@ -125,7 +125,7 @@ public final class PortPipelines {
                 : TLS_CONNECTION_BYTES;
     }
 
-    /** Returns whether the peer may be a server by its certificate; always true without TLS. */
+    /** Returns whether the peer's certificate allows it to act as a server; true without TLS. */
     static boolean mayBeServer(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls == null || ClusterTls.isServer(tls.engine().getSession());

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** Selects the text form of a byte string in {@link JsonRecords}. Without it, that is UTF-8. */
+/** Selects how {@link JsonRecords} encodes a record's byte string. The default is UTF-8. */
 @Retention(RetentionPolicy.RUNTIME)
 @JacksonAnnotation
 public @interface Encoded {

@@ -33,7 +33,7 @@ public enum ErrorCode {
         this.text = text;
     }
 
-    /** Returns the code with this text, or null if there is none. */
+    /** Returns the code with this text, or null. */
     public static @Nullable ErrorCode of(String text) {
         for (ErrorCode code : values()) {
             if (code.text.equals(text)) {

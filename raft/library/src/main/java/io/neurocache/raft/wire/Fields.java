@@ -120,7 +120,7 @@ public final class Fields {
         return values.get("id") instanceof Long id && id >= 0 ? id : WireException.NO_ID;
     }
 
-    /** Returns the fields of a reply's error, or null if there is none. */
+    /** Returns the fields of a reply's error, or null if the request succeeded. */
     public @Nullable Fields error() {
         return values.get("error") instanceof Fields error ? error : null;
     }

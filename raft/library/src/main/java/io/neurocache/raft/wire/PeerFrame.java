@@ -26,7 +26,7 @@ public sealed interface PeerFrame {
      * @param clusterId the {@linkplain io.neurocache.raft.Configuration#clusterId ID} of the
      *     cluster whose data the sender has; 0 if it has none
      * @param configurationTerm the term of a configuration in the sender's log that has this
-     *     directory; 0 if there is none
+     *     directory; 0 if no configuration has it
      * @param configurationIndex the index of that configuration, or 0
      * @param report reveals a receiver that has an older copy of its data
      */

@@ -3,7 +3,7 @@ package io.neurocache.raft.wire;
 import java.io.IOException;
 
 /**
- * An invalid frame. If possible, it is answered with an error that has its code and message.
+ * An invalid frame. If possible, the reply is an error that has its code and message.
  *
  * <p>It has no stack trace, because there may be thousands of invalid frames and the message says
  * what is wrong. Confined to the thread that reads.

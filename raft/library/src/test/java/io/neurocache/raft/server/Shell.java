@@ -257,7 +257,7 @@ final class Shell implements StorageListener, AutoCloseable {
         return new Outcome.Request(++lastId, nowNanos.get() + TIMEOUT.toNanos(), outcomes);
     }
 
-    /** Returns the next outcome; fails if there is none. */
+    /** Returns the next outcome; fails if the queue is empty. */
     Outcome outcome() {
         Outcome outcome = outcomes.poll();
         if (outcome == null) {

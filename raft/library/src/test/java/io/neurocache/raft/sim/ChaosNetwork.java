@@ -58,7 +58,7 @@ public final class ChaosNetwork {
     /**
      * Creates a network without failures.
      *
-     * @param maxId the highest id of a server; 0 stands for all clients
+     * @param maxId the highest id of a server; 0 means all clients
      */
     public ChaosNetwork(int maxId, Weather weather, SimRandom random) {
         this.weather = weather;
@@ -89,7 +89,7 @@ public final class ChaosNetwork {
         return arrival - nowMicros;
     }
 
-    /** Like {@link #fate}, for a second copy of the message. Usually there is none. */
+    /** Like {@link #fate}, for a second copy of the message. Duplicates are rare. */
     public long echo(int from, int to, long nowMicros) {
         if (!random.chance(weather.duplicatePermille)) {
             return LOST;

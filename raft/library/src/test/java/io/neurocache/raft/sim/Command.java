@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 
 /**
  * A client's command for the state machine, in 16 bytes: client, kind, key, sequence number,
- * argument and expected value. Values are positive numbers; {@link #ABSENT} stands for a missing
+ * argument and expected value. Values are positive numbers; {@link #ABSENT} represents a missing
  * value.
  */
 final class Command {

@@ -2,7 +2,7 @@ package io.neurocache.raft.sim;
 
 /**
  * Damages data that a {@link SimStorage} has synced. It spares records whose damage recovery could
- * not tell from a torn write. Single-threaded.
+ * not distinguish from a torn write. Single-threaded.
  *
  * @param image what the disk holds now
  * @param isIdle whether no write is queued
@@ -11,7 +11,7 @@ record DiskFaults(DiskImage image, boolean isIdle) {
     /**
      * Flips a bit in the snapshot.
      *
-     * @return false if there is none
+     * @return false if no snapshot exists
      */
     boolean flipSnapshotBit() {
         image.isSnapshotBad |= image.snapshot.lastIncludedIndex() > 0;
@@ -21,7 +21,7 @@ record DiskFaults(DiskImage image, boolean isIdle) {
     /**
      * Flips a bit in a synced record.
      *
-     * @return false if there is none, or only those of the last write
+     * @return false if no record is older than the last write
      */
     boolean flipBit(SimRandom random) {
         long last = lastSealed();

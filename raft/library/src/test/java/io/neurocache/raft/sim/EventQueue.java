@@ -69,7 +69,7 @@ final class EventQueue {
         siftUp(size++, (timeMicros << SEQUENCE_BITS) | sequence++, slot);
     }
 
-    /** Takes the next event; returns false if there is none. */
+    /** Takes the next event; returns false if the queue is empty. */
     boolean poll() {
         if (size == 0) {
             return false;

@@ -12,7 +12,7 @@ public final class FirstViolation implements IntFunction<String> {
      * Searches for a violation.
      *
      * @param seeds the maximum number of simulations
-     * @return the seed, a space, and the violation; empty if there is none
+     * @return the seed, a space, and the violation; empty if no rule was broken
      */
     @Override
     public String apply(int seeds) {

@@ -107,7 +107,7 @@ public final class SimNetwork {
         queue.add(timeMicros, kind, target, argument, payload);
     }
 
-    /** Delivers the next event; returns false if there is none. */
+    /** Delivers the next event; returns false if no event is left. */
     boolean step(Receiver receiver) {
         if (!queue.poll()) {
             return false;

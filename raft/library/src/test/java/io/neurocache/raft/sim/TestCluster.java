@@ -135,7 +135,7 @@ public final class TestCluster {
         return nodes[id];
     }
 
-    /** Processes the next event; returns false if there is none. */
+    /** Processes the next event; returns false if no event is left. */
     public boolean step() {
         return network.step(dispatcher);
     }

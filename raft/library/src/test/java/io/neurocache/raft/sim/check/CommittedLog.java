@@ -33,7 +33,7 @@ public final class CommittedLog {
         committedIn[index] = committedInTerm;
     }
 
-    /** Returns the last entry that was committed in an earlier term; 0 if there is none. */
+    /** Returns the last entry that was committed in an earlier term, or 0. */
     public long lastIndexBefore(long term) {
         long index = lastIndex;
         while (index > 0 && committedIn[(int) index] >= term) {

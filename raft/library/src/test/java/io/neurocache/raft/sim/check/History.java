@@ -17,13 +17,13 @@ public final class History {
     /** Sets the value. */
     public static final int PUT = 1;
 
-    /** Removes the value; fails if there is none. */
+    /** Removes the value; fails if it is absent. */
     public static final int DELETE = 2;
 
     /** Sets the value if it is the expected one; otherwise fails and returns the current value. */
     public static final int CAS = 3;
 
-    /** Stands for a missing value. */
+    /** Represents a missing value. */
     public static final int ABSENT = 0;
 
     /** The maximum number of operations in a history, more than can be checked at once. */
