@@ -37,12 +37,16 @@ import io.neurocache.edge.server.MemoryBudget.Share;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages an HTTP/2 connection: settings, flow-control windows, limits on frames that cost the
  * server more than the client, idle timeout and GOAWAY. Confined to the event loop.
  */
 final class Http2Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
+
     /** The window of a new stream. It grows with an upload. */
     static final int STREAM_WINDOW_BYTES = 256 << 10;
 
@@ -271,6 +275,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) {
             countRejection(serverContext, channel, 400);
         } else {
+            LOG.debug("closed an HTTP/2 connection after an error", cause);
             Futures.ignored(ctx.close());
         }
     }
