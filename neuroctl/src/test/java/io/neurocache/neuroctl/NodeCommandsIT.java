@@ -235,6 +235,8 @@ class NodeCommandsIT {
         err.reset();
         assertEquals(3, run("cache", "purge", "none"));
         assertFalse(err.toString(UTF_8).contains("purged on all edges"), err::toString);
+        pages.put("/purge", "{\"ok\":true}");
+        assertEquals(1, run("cache", "purge", "none"), "an origin's response confirms nothing");
         statuses.put("/purge", 503);
         assertEquals(4, run("cache", "purge", "none"));
         // Ambiguous or invalid arguments are rejected before a request is sent.

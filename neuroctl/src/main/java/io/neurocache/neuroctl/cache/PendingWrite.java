@@ -42,6 +42,11 @@ final class PendingWrite {
      */
     Result finish(EdgeClient.Response response, EdgeOption edge, Io io) throws IOException {
         Result result = AdminJson.read(response.text(), Result.class);
+        if (result.index() <= 0) {
+            throw CommandException.failed(
+                    "the response is not that of an edge, so nothing is confirmed",
+                    "set --edge to a node's own listener, not to one of a site");
+        }
         if (response.status() != 202) {
             return result;
         }
