@@ -148,7 +148,7 @@ public final class Edge extends EdgeCore {
                 HttpServer.start(
                         options, sockets.threads(), serve(certificate.peerKey(), operations));
         certificates = ServerCertificates.of(certificate);
-        serveSitesAt(List.of(address().getPort()));
+        listensAt(address().getPort());
     }
 
     private ServerOptions serverOptions() {
@@ -202,9 +202,7 @@ public final class Edge extends EdgeCore {
                                         challenges,
                                         EdgeEnvironment.real().clock()));
         siteServers = servers;
-        if (!servers.visiblePorts().isEmpty()) {
-            serveSitesAt(servers.visiblePorts());
-        }
+        servesSitesAt(servers.visiblePorts());
         this.certificates = certificates;
         return servers.addresses();
     }

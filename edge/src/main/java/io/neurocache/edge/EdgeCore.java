@@ -46,6 +46,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final ObjectApi objectApi;
     private final KeyRuleFile keyRules;
     private volatile List<Integer> sitePorts = List.of();
+    private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
     private volatile @Nullable CatalogReporter catalogReporter;
 
@@ -278,13 +280,27 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     /** Returns the parser for the names that operators enter, by the active routes. */
     public NameParser names() {
-        return new NameParser(routes(), sitePorts);
+        // Without listeners of sites, visitors use those of the nodes. Any node may store their
+        // pages.
+        List<Integer> ports =
+                sitePorts.isEmpty()
+                        ? Stream.concat(ownPort.stream(), upstreams.peerPorts().stream())
+                                .distinct()
+                                .toList()
+                        : sitePorts;
+        return new NameParser(routes(), ports);
     }
 
-    /** Sets the ports at which visitors reach the sites. */
-    void serveSitesAt(List<Integer> ports) {
-        keyRules.rememberPorts(ports);
+    /** Sets the port of the node's own listener. */
+    void listensAt(int port) {
+        ownPort = List.of(port);
+        keyRules.rememberPorts(ownPort);
+    }
+
+    /** Sets the ports at which visitors reach the listeners of sites. */
+    void servesSitesAt(List<Integer> ports) {
         sitePorts = ports;
+        keyRules.rememberPorts(ports);
     }
 
     /** Returns the active routes. */

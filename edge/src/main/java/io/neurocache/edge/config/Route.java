@@ -161,7 +161,10 @@ public final class Route {
                         requestFields.added(),
                         cookieFilter == null ? "" : cookieFilter.names(),
                         distinctions);
-        return Math.max(1, ByteBuffer.wrap(Sha256.of(parts.toString())).getLong() >>> 16);
+        // Under other rules for keys, a purge of one of the URLs that share a response would miss
+        // it.
+        String text = parts + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer);
+        return Math.max(1, ByteBuffer.wrap(Sha256.of(text)).getLong() >>> 16);
     }
 
     /** Returns for how long after the end of the lease its stored responses are served. */

@@ -124,18 +124,29 @@ public final class Routes {
         return rules;
     }
 
-    private Stream<KeyNormalizer> formerNormalizers(String authority) {
+    /**
+     * Returns the hosts whose rules may have applied to a host; the empty one has the general
+     * rules.
+     */
+    private static Stream<String> fallbacks(String authority) {
         String host = HostMap.normalized(authority);
-        return Stream.of(host, "*" + host.substring(Math.max(0, host.indexOf('.'))), "")
-                .flatMap(each -> former.getOrDefault(each, Set.of()).stream());
+        return Stream.of(host, "*" + host.substring(Math.max(0, host.indexOf('.'))), "");
     }
 
+    private Stream<KeyNormalizer> formerNormalizers(String authority) {
+        return fallbacks(authority).flatMap(each -> former.getOrDefault(each, Set.of()).stream());
+    }
+
+    /** Includes the rules that a site hides, because they apply again if it is removed. */
     private Stream<KeyNormalizer> normalizers(String authority, String target) {
+        String host = HostMap.normalized(authority);
+        UrlPath path = UrlPath.of(target);
         return Stream.concat(
-                of(authority)
-                        .normalizers(HostMap.normalized(authority), UrlPath.of(target))
-                        .stream(),
-                formerNormalizers(authority));
+                fallbacks(host)
+                        .map(this::of)
+                        .distinct()
+                        .flatMap(rules -> rules.normalizers(host, path).stream()),
+                formerNormalizers(host));
     }
 
     private static Listed listed(String hosts, RuleList rules, Rule rule) {
@@ -281,8 +292,11 @@ public final class Routes {
             return List.of(prefix);
         }
         String host = CacheKey.authority(prefix);
-        Site site = sites.find(host);
-        List<String> hosts = new ArrayList<>(List.of(site == null ? "" : site.sharedHost(), host));
+        List<String> hosts = new ArrayList<>();
+        fallbacks(host)
+                .map(sites::find)
+                .forEach(site -> hosts.add(site == null ? "" : site.sharedHost()));
+        hosts.add(host);
         formerNormalizers(host).forEach(each -> hosts.add(each.host()));
         String target = CacheKey.target(prefix);
         int query = target.indexOf('?');

@@ -133,6 +133,11 @@ public final class UpstreamSelector {
         return peerSet.others().size();
     }
 
+    /** Returns the ports of all peers. */
+    public List<Integer> peerPorts() {
+        return peerSet.all().stream().map(peer -> peer.address().port()).toList();
+    }
+
     /** Returns whether there are peers. */
     public boolean hasPeers() {
         return peerCount() > 0;

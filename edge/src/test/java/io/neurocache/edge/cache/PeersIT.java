@@ -316,6 +316,16 @@ class PeersIT {
         assertTrue(next.endsWith("v2"), next);
     }
 
+    /** Each edge may have fetched the page for the visitors of another. */
+    @Test
+    void aNameWithoutAPortStandsForThePortsOfAllEdges() {
+        List<String> names = edge(1).edge().names().parse("localhost/site/a");
+        for (EdgeRig rig : rigs) {
+            assertTrue(
+                    names.contains("https://localhost:" + rig.port() + "/site/a"), names::toString);
+        }
+    }
+
     @Test
     void aPeerWaitsUntilItHasAppliedThePurge() throws Exception {
         int fetcher = fetcher("site/a");

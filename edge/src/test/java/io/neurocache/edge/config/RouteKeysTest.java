@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
@@ -128,6 +129,38 @@ final class RouteKeysTest {
         assertEquals(
                 Duration.ofHours(1).toNanos(),
                 new Routes(List.of(images, all)).longestStaleNanos());
+    }
+
+    @Test
+    void aPurgeCoversTheKeysOfRulesThatASiteHides() {
+        Site exact =
+                new Site(
+                        List.of("www.example.com"),
+                        false,
+                        List.of(rule(Conditions.NONE, KeyNormalizer.NONE)));
+        Site wildcard =
+                new Site(
+                        List.of("*.example.com"),
+                        false,
+                        List.of(rule(Conditions.NONE, ignoring(false, "z"))));
+        Routes routes =
+                new Routes(
+                        new HostMap<>(Map.of("www.example.com", exact, "*.example.com", wildcard)),
+                        List.of(rule(Conditions.NONE, ignoring(true))),
+                        List.of());
+
+        assertEquals(
+                List.of("//www.example.com/?z&a", "//www.example.com/?a", "//www.example.com/?a&z"),
+                routes.keysOf("//www.example.com/?z&a"));
+    }
+
+    @Test
+    void routesWithOtherRulesForKeysShareNoResponses() {
+        long plain = route(Conditions.NONE, KeyNormalizer.NONE).identity();
+        long ignoring = route(Conditions.NONE, ignoring(false, "utm_*")).identity();
+
+        assertNotEquals(plain, ignoring);
+        assertEquals(ignoring, route(Conditions.NONE, ignoring(false, "utm_*")).identity());
     }
 
     @Test
