@@ -77,7 +77,9 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private final long startNanos = System.nanoTime();
     private long headNanos = startNanos;
 
-    private int status;
+    /** At most 999. As an int, it would make each HTTP/1.1 exchange eight bytes larger. */
+    private short status;
+
     private long bodyBytes;
     private Outcome source;
     private @Nullable MissReason missReason;
@@ -256,7 +258,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         }
         phase = Phase.STREAMING;
         headNanos = System.nanoTime();
-        status = head.status();
+        status = (short) head.status();
         serverContext.options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
         if (webSocket) {
@@ -479,7 +481,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     /** The server has responded with an error in place of the handler. */
     final void rejected(int errorStatus, String reason) {
         if (phase == Phase.READY) {
-            status = errorStatus;
+            status = (short) errorStatus;
         }
         transportClosed(reason);
     }
