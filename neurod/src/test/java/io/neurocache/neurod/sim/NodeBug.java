@@ -9,13 +9,13 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            25304,
+            25392,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
             "cluster.appliedIndex()"),
     PURGED_RESPONSE_IS_SHARED(
-            786,
+            1277,
             NodeBug::isStrict,
             "edge/fill/FillDelivery.java",
             "|| [!purgeGuard.isCurrent()])",
@@ -39,13 +39,13 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            4655,
+            7536,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            7023,
+            31810,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
@@ -83,13 +83,13 @@ enum NodeBug implements SimulatedBug {
             "if ([!purgeGuard.isCurrent()])",
             "false"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            696,
+            3873,
             NodeBug::hasRestarts,
             "neurod/cluster/CacheUpdates.java",
             "[Math.max(settledIndex, skippedIndex)]",
             "appliedIndex"),
     OLDER_SLAB_IS_TRUSTED(
-            696,
+            3873,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(checkpoint(), appliedIndex)]",
@@ -125,7 +125,7 @@ enum NodeBug implements SimulatedBug {
             "holder.acknowledged = [request.applied()];",
             "commitIndex"),
     TIME_AFTER_A_LEASE_IS_IGNORED(
-            2,
+            210,
             NodePlan::servesCutOffForever,
             "cluster/server/LeaseTable.java",
             "nowNanos, [each.logged.staleMillis()]);",
