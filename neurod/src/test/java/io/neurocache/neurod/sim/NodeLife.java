@@ -11,7 +11,6 @@ import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.neurod.config.ConfigException;
@@ -165,9 +164,6 @@ final class NodeLife implements Edges {
         SimEdge edge = edges.remove(id);
         if (edge != null) {
             EdgeCounters counters = edge.core().counters();
-            counts.merge("hits", edge.core().traffic().total().requests(Outcome.HITS), Long::sum);
-            counts.merge(
-                    "misses", edge.core().traffic().total().requests(Outcome.MISSES), Long::sum);
             counts.merge("collapsed", counters.collapsed.sum(), Long::sum);
             counts.merge("validated", counters.revalidated.sum(), Long::sum);
             counts.merge("from peers", counters.peerFills.sum(), Long::sum);

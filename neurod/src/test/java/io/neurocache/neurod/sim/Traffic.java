@@ -165,6 +165,11 @@ final class Traffic {
                                 world.violated(
                                         "UploadsStay", "n" + node + " answers 404 for " + key);
                             }
+                            String status = head.fields().first("Cache-Status");
+                            life.count(
+                                    status != null && status.contains("hit")
+                                            ? "hits"
+                                            : "other reads");
                             then.accept(head);
                         });
         if (exchange != null && !life.isCalm() && random.chance(30)) {
