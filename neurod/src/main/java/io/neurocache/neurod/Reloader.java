@@ -141,9 +141,7 @@ final class Reloader {
                         "undoing the changes in {}: it is a copy of the file that all nodes use",
                         settings.clusterOrigins());
             }
-            // Only its owner may read it: it may have passwords.
-            AtomicFiles.writeSecret(settings.clusterOrigins(), shared.stored().getBytes(UTF_8));
-            activeVersion = shared.number();
+            keepShared();
             node.clusterConfig.report(
                     shared.number(),
                     needsRestart(next) ? "restart it to change its listeners" : "");
@@ -160,6 +158,13 @@ final class Reloader {
         node.clusterConfig.report(shared.number(), problem);
     }
 
+    /** Records that the cluster's version is active, so that the next start uses it, too. */
+    private void keepShared() throws IOException {
+        // Only its owner may read it: it may have passwords.
+        AtomicFiles.writeSecret(settings.clusterOrigins(), shared.stored().getBytes(UTF_8));
+        activeVersion = shared.number();
+    }
+
     /** Reads all files again. */
     void reload() throws InterruptedException {
         try {
@@ -174,7 +179,9 @@ final class Reloader {
             }
             copyCertificates(next);
             replace(next, loader.load(next), security);
-            activeVersion = shared.number();
+            if (activeVersion != shared.number()) {
+                keepShared();
+            }
             if (shared.number() > 0) {
                 node.clusterConfig.report(shared.number(), ignoredChanges());
             }
@@ -273,7 +280,7 @@ final class Reloader {
         node.publish(next, certificates.own());
         node.raft.replaceSecurity(security);
         node.accessLog.ifPresent(AccessLog::reopen);
-        node.metrics.health().reloaded();
+        node.metrics.health().reloaded(needsRestart(next));
         node.events.reloaded(routes.all().size() + " routes, certificate and secret");
         node.operators.reloads().succeeded(needsRestart(next));
         LOG.info(

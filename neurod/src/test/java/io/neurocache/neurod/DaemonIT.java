@@ -227,6 +227,43 @@ final class DaemonIT {
     }
 
     @Test
+    void aVersionThatOnlyAReloadCouldActivateIsKeptForTheNextStart() throws Exception {
+        try (Running running = start()) {
+            Path obstacle = Files.createDirectories(settings().clusterOrigins());
+            apply(running.node, TWO_ROUTES);
+            running.awaitReloadError();
+            Files.delete(obstacle);
+
+            running.daemon.requestReload();
+
+            running.awaitReport(
+                    1, "it ignores the changes in " + directory.resolve("origins.yaml"));
+            assertEquals(2, settings().routes().list().size());
+        }
+    }
+
+    @Test
+    void listenersThatAreNotOpenAreAProblem() throws Exception {
+        try (Running running = start()) {
+            apply(
+                    running.node,
+                    "{ sites: [{ hosts: localhost, origin: 'http://a', http: serve }], listen: [{"
+                        + " http: '127.0.0.1:1' }] }");
+
+            running.awaitReport(1, "restart it to change its listeners");
+            Await.until(
+                    () ->
+                            running.node
+                                    .metrics
+                                    .health()
+                                    .problems()
+                                    .toString()
+                                    .contains("Restart this node"),
+                    log.list::toString);
+        }
+    }
+
+    @Test
     void aNewNodeOpensItsSitesWithTheConfigurationOfTheCluster() throws Exception {
         try (Running running = startWithClusterConfig(TWO_ROUTES)) {
             assertEquals(2, running.routes());

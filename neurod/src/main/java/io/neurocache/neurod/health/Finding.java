@@ -27,6 +27,7 @@ record Finding(
         DISK_READ_ONLY(1),
         CERTIFICATE_EXPIRING(1),
         RELOAD_FAILED(0),
+        RESTART_NEEDED(0),
         ACCESS_LOG_DROPPING(1);
 
         final long toleratedMillis;

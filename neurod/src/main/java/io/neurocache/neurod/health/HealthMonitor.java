@@ -29,6 +29,7 @@ public final class HealthMonitor {
     private final ClusterCheck members;
     private final NodeCheck node;
     private volatile Reload reload;
+    private volatile boolean needsRestart;
 
     /**
      * The last reload of the configuration.
@@ -80,6 +81,18 @@ public final class HealthMonitor {
                             "Reload failed: " + error,
                             "Correct the configuration and reload again. The old one is active."));
         }
+        if (needsRestart) {
+            findings.add(
+                    new Finding(
+                            Kind.RESTART_NEEDED,
+                            Severity.WARNING,
+                            "",
+                            0,
+                            "The listeners of the sites differ from the configuration.",
+                            "Restart this node."));
+        } else {
+            ended.add(Finding.id(Kind.RESTART_NEEDED, ""));
+        }
         tracker.update(findings, ended, clock.millis());
     }
 
@@ -104,8 +117,9 @@ public final class HealthMonitor {
         return reload;
     }
 
-    /** The configuration was reloaded. */
-    public void reloaded() {
+    /** The configuration was reloaded, perhaps with listeners that only a restart opens. */
+    public void reloaded(boolean hasOtherListeners) {
+        needsRestart = hasOtherListeners;
         reload = new Reload("", clock.millis());
     }
 
