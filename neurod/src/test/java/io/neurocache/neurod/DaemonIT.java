@@ -248,7 +248,7 @@ final class DaemonIT {
             apply(
                     running.node,
                     "{ sites: [{ hosts: localhost, origin: 'http://a', http: serve }], listen: [{"
-                        + " http: '127.0.0.1:1' }] }");
+                            + " http: '127.0.0.1:1' }] }");
 
             running.awaitReport(1, "restart it to change its listeners");
             Await.until(

@@ -60,7 +60,7 @@ public record NameParser(Routes routes, List<Integer> ports) {
         }
         List<String> names =
                 CacheKey.isPage(text)
-                        ? List.of(ofUrl(text))
+                        ? ofUrl(text)
                         : text.startsWith("/") ? ofPath(target(text)) : ofHostOrKey(text);
         return text.chars().allMatch(c -> c < 0x80) ? names : withLowerEscapes(names);
     }
@@ -97,20 +97,22 @@ public record NameParser(Routes routes, List<Integer> ports) {
         return Stream.concat(names.stream(), others).distinct().toList();
     }
 
-    private String ofUrl(String url) {
+    private List<String> ofUrl(String url) {
         String authority = authority(CacheKey.authority(url));
         String target = target(CacheKey.target(url));
         if (!Authority.isValid(authority) || authority.contains("*")) {
             throw notAName();
         }
+        String scheme = url.startsWith("/") ? "https" : Tokens.lower(CacheKey.scheme(url));
+        String page = CacheKey.ofPage(scheme, authority, target);
         if (routes.sites().find(authority) == null && isObject(target)) {
-            return target.substring(OBJECTS.length());
+            // Another node, or an earlier configuration, may have a site with this host.
+            return List.of(target.substring(OBJECTS.length()), page);
         }
         if (!routes.serves(authority)) {
             throw noSite(authority);
         }
-        String scheme = url.startsWith("/") ? "https" : Tokens.lower(CacheKey.scheme(url));
-        return CacheKey.ofPage(scheme, authority, target);
+        return List.of(page);
     }
 
     private List<String> ofPath(String path) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -60,10 +61,14 @@ public final class Route {
      * Creates the route of a combination.
      *
      * @param named gives it its pattern; null for the first rule that matches literally
-     * @param site its first host; empty for the general rules
+     * @param hosts those of its site; empty for the general rules
      * @param numbers returns the number under which the requests for a name are counted
      */
-    Route(Combination rules, @Nullable Rule named, String site, ToIntFunction<String> numbers) {
+    Route(
+            Combination rules,
+            @Nullable Rule named,
+            List<String> hosts,
+            ToIntFunction<String> numbers) {
         values = RouteKey.all().stream().map(rules::find).toArray();
         applied = rules.applied();
         restrictions =
@@ -78,7 +83,10 @@ public final class Route {
         Rule first = named != null || literal.isEmpty() ? named : literal.getFirst();
         pattern = first == null ? EVERYTHING : first.pattern();
         line = first == null ? 0 : first.source().line();
-        String host = site.isEmpty() && first != null ? first.conditions().host() : site;
+        String host =
+                !hosts.isEmpty()
+                        ? hosts.getFirst()
+                        : first == null ? "" : first.conditions().host();
         name =
                 Objects.requireNonNullElse(
                         find(RouteKey.NAME),
@@ -112,7 +120,7 @@ public final class Route {
         responseFields = rules.responseFields();
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
-        identity = newIdentity(distinctions);
+        identity = newIdentity(distinctions, hosts);
     }
 
     private OriginRules newOriginRules() {
@@ -150,7 +158,7 @@ public final class Route {
                 get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds());
     }
 
-    private long newIdentity(List<String> distinctions) {
+    private long newIdentity(List<String> distinctions, List<String> hosts) {
         UrlChange rewrite = rewrite();
         List<Object> parts =
                 List.of(
@@ -163,7 +171,10 @@ public final class Route {
                         distinctions);
         // Under other rules for keys, a purge of one of the URLs that share a response would miss
         // it.
-        String text = parts + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer);
+        String text =
+                parts
+                        + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
+                        + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         return Math.max(1, ByteBuffer.wrap(Sha256.of(text)).getLong() >>> 16);
     }
 

@@ -83,11 +83,11 @@ public final class Routes {
         }
         this.sites = sites;
         this.trustedProxies = List.copyOf(trustedProxies);
-        this.general = new RuleList(List.copyOf(list), "", series);
+        this.general = new RuleList(List.copyOf(list), List.of(), series);
         List<Listed> listed = new ArrayList<>();
         this.ofSites =
                 sites.map(site -> {
-                    RuleList rules = new RuleList(site.rules(), site.hosts().getFirst(), series);
+                    RuleList rules = new RuleList(site.rules(), site.hosts(), series);
                     site.rules()
                             .forEach(rule ->
                                     listed.add(

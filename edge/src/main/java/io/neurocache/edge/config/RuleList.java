@@ -36,7 +36,7 @@ final class RuleList {
     private static final int MAX_NODES_PER_RULE = 16;
 
     private final List<Rule> rules;
-    private final String host;
+    private final List<String> hosts;
     private final boolean namesHosts;
 
     /** The origins that get some paths as they are, so that the rules speak of their pages. */
@@ -64,12 +64,12 @@ final class RuleList {
     /**
      * Creates a list.
      *
-     * @param host the first host of the site; empty for the general rules
+     * @param hosts those of the site; empty for the general rules
      * @param series returns the number under which the requests for a name are counted
      */
-    RuleList(List<Rule> rules, String host, ToIntFunction<String> series) {
+    RuleList(List<Rule> rules, List<String> hosts, ToIntFunction<String> series) {
         this.rules = rules;
-        this.host = host;
+        this.hosts = hosts;
         this.namesHosts = rules.stream().anyMatch(rule -> !rule.conditions().host().isEmpty());
         this.series = series;
         this.directOrigins =
@@ -130,7 +130,7 @@ final class RuleList {
             for (Node each = node; each != null && each.last != null; each = each.parent) {
                 matched.add(each.last);
             }
-            route = new Route(new Combination(matched.reversed()), null, host, series);
+            route = new Route(new Combination(matched.reversed()), null, hosts, series);
             node.route = route;
         }
         return route.hasDestination() ? route : null;
@@ -233,6 +233,6 @@ final class RuleList {
                         .filter(other -> other.covers(rule))
                         .map(other -> new Matched(other, Match.CERTAIN))
                         .toList();
-        return new Route(new Combination(matched), rule, host, series);
+        return new Route(new Combination(matched), rule, hosts, series);
     }
 }

@@ -39,7 +39,7 @@ class NameParserTest {
         "example.com, example.com/a, https://example.com/a example.com/a",
         "example.com, img/a, img/a https://example.com/img/a",
         "example.com, /cache/a, a https://example.com/cache/a",
-        "example.com, http://localhost:8080/cache/a, a",
+        "example.com, http://localhost:8080/cache/a, a http://localhost:8080/cache/a",
         "example.com www.example.com, /a, https://example.com/a https://www.example.com/a",
         "xn--bcher-kva.example.com, https://bücher.example.com/,"
                 + " https://xn--bcher-kva.example.com/",

@@ -164,6 +164,23 @@ final class RouteKeysTest {
     }
 
     @Test
+    void sitesWhoseSharingHostsDifferShareNoResponses() {
+        assertNotEquals(
+                sharedBy("example.com", "www.example.com"),
+                sharedBy("example.com", "m.example.com"));
+    }
+
+    private static long sharedBy(String... hosts) {
+        Rule shared = rule(Conditions.NONE, new KeyNormalizer(List.of(), false, hosts[0]));
+        Site site = new Site(List.of(hosts), false, List.of(shared));
+        return new Routes(new HostMap<>(Map.of(hosts[0], site)), List.of(), List.of())
+                .all()
+                .getFirst()
+                .route()
+                .identity();
+    }
+
+    @Test
     void limitsTheNumberOfPatterns() {
         List<Parameters> many = Collections.nCopies(65, Parameters.parse("a"));
 
