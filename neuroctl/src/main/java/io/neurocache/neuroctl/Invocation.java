@@ -90,7 +90,6 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
         line.getCommandSpec().addMixin("global", global);
         line.setExpandAtFiles(false) // @FILE is a value, which the command reads.
                 .setOverwrittenOptionsAllowed(true)
-                .setAllowOptionsAsOptionParameters(true)
                 .setCaseInsensitiveEnumValuesAllowed(true);
         try {
             line.parseArgs(rest.toArray(String[]::new));
@@ -98,6 +97,11 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
         } catch (UnmatchedArgumentException e) {
             throw unmatched(e, line.getCommandSpec());
         } catch (ParameterException e) {
+            if (e instanceof MissingParameterException && !line.getUnmatchedArguments().isEmpty()) {
+                throw unmatched(
+                        new UnmatchedArgumentException(line, line.getUnmatchedArguments()),
+                        line.getCommandSpec());
+            }
             throw CommandException.usage(reword(e)).causedBy(e);
         }
     }

@@ -110,6 +110,8 @@ class InvocationTest {
     @CsvSource({
         "'', KEY is missing",
         "k --count, --count needs a value: N",
+        "k --tag --watch, --tag needs a value: T",
+        "-x, 'unknown option \"-x\"'",
         "k --count x, '--count must be an integer, not \"x\"'",
         "k -o xml, '--output must be table, json, yaml, raw or name, not \"xml\"'",
         "k --watch=1, --watch takes no value",

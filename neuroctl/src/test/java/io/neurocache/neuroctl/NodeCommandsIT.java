@@ -503,6 +503,9 @@ class NodeCommandsIT {
                         + json.formatted("GET", "/2", 200).repeat(2)
                         + json.formatted("GET", "/3", 404)
                         + json.formatted("POST", "/4", 200)
+                        + json.formatted("GET", "/metrics", 200)
+                                .replace("}", ",\"cache\":\"operator\"}")
+                        + "{\"method\":\"GE\n"
                         + json.formatted("GET", "/5?token=REDACTED", 200));
         assertEquals(0, run("cache", "warm", "--from-log", log.toString(), "--dry-run"));
         assertEquals("https://a.example/2\nhttps://a.example/1\n", out.toString(UTF_8));

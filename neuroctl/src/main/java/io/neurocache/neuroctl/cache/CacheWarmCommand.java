@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -34,6 +35,8 @@ public final class CacheWarmCommand implements Action {
 
     /** Pages that are first seen after this many others are ignored. */
     private static final int MAX_PAGES = 1_000_000;
+
+    private static final Set<String> NEVER_STORED = Set.of("operator", "local", "pass");
 
     private static final Pattern COMBINED = Pattern.compile("\"GET (/\\S*) HTTP/[^\"]*\" 200 ");
 
@@ -60,7 +63,7 @@ public final class CacheWarmCommand implements Action {
     boolean isDryRun;
 
     /** A line of a node's access log. */
-    private record Logged(String method, String host, String uri, int status) {}
+    private record Logged(String method, String host, String uri, int status, String cache) {}
 
     @Override
     public void run(Io io) throws IOException {
@@ -105,10 +108,17 @@ public final class CacheWarmCommand implements Action {
     /** Returns the URL of a successful GET request; empty for other lines and sites. */
     private static String page(String line, CacheName site) throws IOException {
         if (line.startsWith("{")) {
-            Logged request = AdminJson.read(line, Logged.class);
+            Logged request;
+            try {
+                request = AdminJson.read(line, Logged.class);
+            } catch (IOException _) {
+                // The last line of a log that is being written may be incomplete.
+                return "";
+            }
             boolean isWanted =
                     request.method().equals("GET")
                             && request.status() == 200
+                            && !NEVER_STORED.contains(request.cache())
                             && (!site.isPage() || request.host().equalsIgnoreCase(site.host()))
                             && !request.uri().contains("=REDACTED");
             String scheme = site.isPage() ? site.scheme() : "https";

@@ -69,10 +69,13 @@ final class PendingWrite {
     }
 
     private static void await(String path, EdgeOption edge, Io io) throws IOException {
+        // Once, because the node that lists the edges may be the one that stops.
+        List<String> edges = edge.addresses(io);
         int failures = 0;
         while (true) {
             try {
-                EdgeClient.Response response = edge.client(io).get(path).require(200, 202);
+                EdgeClient.Response response =
+                        EdgeClient.firstReachable(edges, io).get(path).require(200, 202);
                 response.body().close();
                 if (response.status() == 200) {
                     return;

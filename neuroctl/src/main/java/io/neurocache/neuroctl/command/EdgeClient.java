@@ -85,7 +85,7 @@ public final class EdgeClient {
     }
 
     /** Returns a client for the first of these edges that accepts a connection. */
-    static EdgeClient firstReachable(List<String> addresses, Io io) throws CommandException {
+    public static EdgeClient firstReachable(List<String> addresses, Io io) throws CommandException {
         List<String> errors = new ArrayList<>();
         for (String address : addresses) {
             EdgeClient client = new EdgeClient(address, io);

@@ -1,6 +1,7 @@
 package io.neurocache.neuroctl.command;
 
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The option of commands that send HTTP requests to one edge. */
@@ -19,5 +20,10 @@ public final class EdgeOption {
     /** Returns a client for the named edge, or else for the first member's edge that is up. */
     public EdgeClient client(Io io) throws IOException {
         return isGiven() ? new EdgeClient(address, io) : EdgeClient.firstReachable(io.edges(), io);
+    }
+
+    /** Returns the addresses from which {@link #client} chooses. */
+    public List<String> addresses(Io io) throws IOException {
+        return isGiven() ? List.of(address) : io.edges();
     }
 }

@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -63,11 +65,20 @@ public final class Json {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 String path = parser.getParsingContext().pathAsPointer().toString();
                 if (token.isScalarValue() && token != JsonToken.VALUE_NULL && !path.isEmpty()) {
-                    values.put(path.substring(1), parser.getText());
+                    values.put(
+                            path.substring(1),
+                            token == JsonToken.VALUE_NUMBER_FLOAT
+                                    ? rounded(parser.getDecimalValue())
+                                    : parser.getText());
                 }
             }
         }
         return values;
+    }
+
+    /** Returns a number without an exponent, and without the digits that a double invents. */
+    private static String rounded(BigDecimal number) {
+        return number.setScale(6, RoundingMode.HALF_UP).stripTrailingZeros().toPlainString();
     }
 
     /** Returns JSON without a line break. */
