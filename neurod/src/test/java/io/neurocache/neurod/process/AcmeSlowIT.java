@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.neurod.config.Acme;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -208,6 +209,16 @@ class AcmeSlowIT {
                         () -> nodes.stream().allMatch(node -> isServed(node, trusting)),
                         () -> "all nodes serve the certificate");
                 assertEquals(1, nodes.stream().mapToLong(AcmeSlowIT::issued).sum());
+
+                // A node that has never served its sites opens them only with their certificates.
+                int index = nodes.indexOf(follower);
+                Path data = folder.resolve("node-" + (index + 1));
+                follower.kill();
+                Files.delete(data.resolve("raft/configured"));
+                Files.delete(Acme.file(data.resolve("tls"), HOST));
+                NeurodProcess fresh = cluster.restart(index);
+                fresh.await(() -> HTTPS.matcher(fresh.log()).find(), "the sites are open");
+                assertTrue(isServed(fresh, trusting), fresh::log);
             }
         }
     }
