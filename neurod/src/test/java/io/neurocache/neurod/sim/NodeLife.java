@@ -295,7 +295,12 @@ final class NodeLife implements Edges {
                     REQUEST_SECONDS,
                     done ->
                             traffic.read(
-                                    id, Traffic.KEPT, head -> done.accept(head.status() == 200)));
+                                    id,
+                                    Traffic.KEPT,
+                                    head -> {
+                                        done.accept(head.status() == 200);
+                                        traffic.putAgainIfExcused(id);
+                                    }));
         }
         life.await(
                 "requests hold on to something",

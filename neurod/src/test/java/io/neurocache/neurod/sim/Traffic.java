@@ -330,6 +330,13 @@ final class Traffic {
                 });
     }
 
+    /** Repeats the last PUT of {@link #KEPT} after a loss, such as by a purge that was delayed. */
+    void putAgainIfExcused(int node) {
+        if (keptLosses != life.losses()) {
+            put(node, KEPT, _ -> {});
+        }
+    }
+
     private void written(int operation, Key key) {
         life.count("confirmed writes");
         puts.done(operation);
