@@ -66,10 +66,14 @@ class Http2OriginIT {
     }
 
     private OriginGroup group(boolean tls, Http2 http2) {
+        return group(tls, http2, Duration.ofSeconds(5));
+    }
+
+    private OriginGroup group(boolean tls, Http2 http2, Duration responseTimeout) {
         return new OriginGroup(
                 List.of(new OriginAddress(tls, "localhost", origin.server.address().getPort(), "")),
                 Duration.ofSeconds(5),
-                Duration.ofSeconds(5),
+                responseTimeout,
                 "",
                 OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, http2));
     }
@@ -279,7 +283,8 @@ class Http2OriginIT {
     /** The origin closes connections on which more than 200 requests are cancelled. */
     @Test
     void cancelledCallsDoNotEndOthers() {
-        OriginGroup group = group(true, Http2.AUTO);
+        // The first call is held for the whole test, however long that takes.
+        OriginGroup group = group(true, Http2.AUTO, Duration.ofHours(1));
         RecordedCall held = rig.send(group, OriginRig.get("/held"));
         for (int round = 1; round <= 10; round++) {
             int cancelled = 40 * round;

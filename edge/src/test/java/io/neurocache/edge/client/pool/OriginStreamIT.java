@@ -74,23 +74,38 @@ class OriginStreamIT {
         }
     }
 
+    /** Starts an origin that sends 4,096 pieces as fast as it can, and counts their bytes. */
+    private static FakeOrigin flooding(AtomicLong sent) {
+        byte[] piece = new byte[PIECE_BYTES];
+        return FakeOrigin.start(with -> {
+            with.next();
+            with.send("HTTP/1.1 200 OK\r\n\r\n");
+            for (int i = 0; i < 4096; i++) {
+                with.send(piece);
+                sent.addAndGet(piece.length);
+            }
+        });
+    }
+
+    @Test
+    void aPauseDoesNotCountAsSilenceOfTheOrigin() {
+        AtomicLong sent = new AtomicLong();
+        try (FakeOrigin origin = flooding(sent)) {
+            RecordedCall call = rig.call(OriginRig.withShortTimeouts(origin.address()));
+            call.onHead(() -> call.call().pause()).send(OriginRig.get("/"), 0);
+            OriginRig.await("the origin to be stopped", () -> isStill(sent));
+            assertFalse(call.isOver(), call::toString);
+            call.with(OriginCall::cancel);
+        }
+    }
+
     @Test
     void aPausedReaderAppliesBackPressureToTheOrigin() {
-        byte[] piece = new byte[PIECE_BYTES];
         AtomicLong sent = new AtomicLong();
-        FakeOrigin.Script endless =
-                with -> {
-                    with.next();
-                    with.send("HTTP/1.1 200 OK\r\n\r\n");
-                    for (int i = 0; i < 4096; i++) {
-                        with.send(piece);
-                        sent.addAndGet(piece.length);
-                    }
-                };
-        try (FakeOrigin origin = FakeOrigin.start(endless)) {
+        try (FakeOrigin origin = flooding(sent)) {
             AtomicInteger reads = new AtomicInteger();
             AtomicLong received = new AtomicLong();
-            RecordedCall call = rig.call(OriginRig.withShortTimeouts(origin.address()));
+            RecordedCall call = rig.call(OriginRig.group(origin.address()));
             call.onHead(() -> call.call().pause())
                     .onData(data -> {
                         reads.incrementAndGet();
@@ -102,9 +117,9 @@ class OriginStreamIT {
             assertTrue(sent.get() < 32L * 1024 * 1024, () -> sent + " bytes sent");
             assertTrue(reads.get() <= 1, () -> reads + " reads after the pause");
             assertTrue(rig.usedBytes() < 1024 * 1024, () -> rig.usedBytes() + " bytes held");
-            assertFalse(call.isOver(), "a pause must not count as silence of the origin");
+
             call.with(OriginCall::resume).await();
-            assertEquals(4096L * PIECE_BYTES, received.get());
+            assertEquals(4096L * PIECE_BYTES, received.get(), call::toString);
         }
     }
 
