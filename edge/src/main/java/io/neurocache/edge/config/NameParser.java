@@ -105,7 +105,10 @@ public record NameParser(Routes routes, List<Integer> ports) {
         }
         String scheme = url.startsWith("/") ? "https" : Tokens.lower(CacheKey.scheme(url));
         String page = CacheKey.ofPage(scheme, authority, target);
-        if (routes.sites().find(authority) == null && isObject(target)) {
+        if (mayBeNode(authority) && target.equals(OBJECTS)) {
+            throw notAName();
+        }
+        if (mayBeNode(authority) && isObject(target)) {
             // Another node, or an earlier configuration, may have a site with this host.
             return List.of(target.substring(OBJECTS.length()), page);
         }
@@ -113,6 +116,14 @@ public record NameParser(Routes routes, List<Integer> ports) {
             throw noSite(authority);
         }
         return List.of(page);
+    }
+
+    /** Returns whether a host and port may be a node's own listener, which serves the objects. */
+    private boolean mayBeNode(String authority) {
+        String host = HostMap.normalized(authority);
+        return routes.sites().find(host) == null
+                || (!authority.equals(host)
+                        && ports.stream().noneMatch(port -> authority.equals(host + ":" + port)));
     }
 
     private List<String> ofPath(String path) {
@@ -170,6 +181,9 @@ public record NameParser(Routes routes, List<Integer> ports) {
             throw notAName();
         }
         boolean mayBePage = isValid && target.startsWith("/") && HOST.matcher(authority).matches();
+        if (mayBePage && mayBeNode(authority) && target.startsWith(OBJECTS)) {
+            return Stream.concat(ofUrl(url).stream(), Stream.of(encoded(text))).toList();
+        }
         boolean isNamed =
                 isValid && (routes.sites().find(authority) != null || routes.names(authority));
         if (isNamed || (mayBePage && routes.serves(authority))) {

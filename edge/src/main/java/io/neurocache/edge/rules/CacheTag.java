@@ -25,7 +25,8 @@ public final class CacheTag {
     private static final List<String> APPLICATION_FIELDS =
             List.of("X-Magento-Tags", "Cache-Tags", "X-Cache-Tags", "Purge-Cache-Tags", "xkey");
 
-    private static final List<String> ALL_FIELDS =
+    /** The names of all fields with tags. */
+    public static final List<String> ALL_FIELDS =
             Stream.concat(Stream.of("Cache-Tag", "Surrogate-Key"), APPLICATION_FIELDS.stream())
                     .toList();
 

@@ -35,6 +35,14 @@ public final class ObjectApi {
     /** The maximum length of the body of a purge. */
     static final int MAX_PURGE_BYTES = 1024 * 1024;
 
+    /** The log takes no longer name. */
+    private static final int MAX_NAME_CHARS = 16 << 10;
+
+    /** Limits the work on the event loop: a path becomes a name for each host and port. */
+    private static final int MAX_COMPLETED_CHARS = 2 * MAX_PURGE_BYTES;
+
+    private static final int NAME_OVERHEAD_CHARS = 64;
+
     private final Shared shared;
 
     /**
@@ -170,14 +178,26 @@ public final class ObjectApi {
     private void purge(Exchange exchange, PurgeBody.Result.Accepted purge) {
         NameParser parser = shared.names().get();
         List<String> names = new ArrayList<>();
+        long chars = 0;
         for (String name : purge.names()) {
             try {
-                names.addAll(
+                for (String completed :
                         switch (purge.target()) {
                             case KEYS -> parser.parse(name);
                             case PREFIX -> parser.parsePrefix(name);
                             case TAGS, ALL -> List.of(name);
-                        });
+                        }) {
+                    chars += NAME_OVERHEAD_CHARS + completed.length();
+                    if (completed.length() > MAX_NAME_CHARS || chars > MAX_COMPLETED_CHARS) {
+                        shared.responses()
+                                .text(
+                                        exchange,
+                                        413,
+                                        "Nothing was purged: send fewer or shorter names.");
+                        return;
+                    }
+                    names.add(completed);
+                }
             } catch (IllegalArgumentException e) {
                 String text =
                         "Nothing was purged, because of \""

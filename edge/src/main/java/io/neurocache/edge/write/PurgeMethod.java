@@ -27,14 +27,10 @@ public final class PurgeMethod {
 
     /** Fields with tags to purge, of plugins and modules for Varnish. */
     private static final List<String> TAG_FIELDS =
-            List.of(
-                    "X-Magento-Tags-Pattern",
-                    "Cache-Tags",
-                    "X-Cache-Tags",
-                    "Purge-Cache-Tags",
-                    "Surrogate-Key",
-                    "xkey",
-                    "xkey-purge");
+            Stream.concat(
+                            CacheTag.ALL_FIELDS.stream(),
+                            Stream.of("X-Magento-Tags-Pattern", "xkey-purge"))
+                    .toList();
 
     private static final String SOFT_TAGS = "xkey-softpurge";
 
@@ -74,15 +70,16 @@ public final class PurgeMethod {
             }
         }
         String site = "//" + request.authority();
-        String soft = fields.first(SOFT_TAGS);
-        if (soft != null) {
-            return ofTags(soft, site, true);
-        }
-        for (String name : TAG_FIELDS) {
-            String tags = fields.combined(name);
-            if (tags != null) {
-                return ofTags(tags, site, false);
-            }
+        List<String> lists =
+                Stream.concat(TAG_FIELDS.stream(), Stream.of(SOFT_TAGS))
+                        .flatMap(name -> fields.all(name).stream())
+                        .toList();
+        if (!lists.isEmpty()) {
+            // Tags for both kinds of purge all get the stronger one.
+            boolean isSoft = TAG_FIELDS.stream().noneMatch(fields::contains);
+            return lists.contains(ANYTHING)
+                    ? new Purge(Purge.Target.PREFIX, List.of(site + "/"), isSoft)
+                    : ofTags(String.join(",", lists), CacheTag.of(fields).tags(), isSoft);
         }
         String page = site + request.target();
         boolean isPrefix = page.endsWith(ANYTHING);
@@ -93,12 +90,11 @@ public final class PurgeMethod {
 
     /**
      * Returns the purge of a list of tags, or of the regular expression that applications make of
-     * one for Varnish: {@code ((^|,)cat_1(,|$))|((^|,)cat_2(,|$))}. {@code .*} is the whole site.
+     * one for Varnish: {@code ((^|,)cat_1(,|$))|((^|,)cat_2(,|$))}.
+     *
+     * @param literal the tags that a response with the same fields would have
      */
-    private static @Nullable Purge ofTags(String text, String site, boolean isSoft) {
-        if (text.equals(ANYTHING)) {
-            return new Purge(Purge.Target.PREFIX, List.of(site + "/"), isSoft);
-        }
+    private static @Nullable Purge ofTags(String text, List<String> literal, boolean isSoft) {
         String list =
                 text.replace("(^|,)", "")
                         .replace("(,|$)", "")
@@ -108,11 +104,13 @@ public final class PurgeMethod {
                 Stream.of(list.split("[|,\\s]+")).filter(tag -> !tag.isEmpty()).distinct().toList();
         boolean isList =
                 !tags.isEmpty()
-                        && tags.size() <= Purge.MAX_NAMES
                         && tags.stream().allMatch(CacheTag::isValid)
                         && tags.stream().noneMatch(PurgeMethod::isPattern)
                         && tags.stream().noneMatch(tag -> tag.matches(".*[+?].*"));
-        return isList ? new Purge(Purge.Target.TAGS, tags, isSoft) : null;
+        List<String> all = Stream.concat(tags.stream(), literal.stream()).distinct().toList();
+        return isList && all.size() <= Purge.MAX_NAMES
+                ? new Purge(Purge.Target.TAGS, all, isSoft)
+                : null;
     }
 
     private static boolean isPattern(String text) {

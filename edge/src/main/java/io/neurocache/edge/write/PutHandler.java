@@ -28,6 +28,7 @@ import io.neurocache.edge.write.UploadCopies.Result;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,19 +49,20 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     /** The default of {@code curl --data}, which says nothing about the content. */
     private static final String FORM = "application/x-www-form-urlencoded";
 
-    private static final String[] KEPT = {
-        "Content-Encoding",
-        "Content-Language",
-        "Content-Disposition",
-        "Cache-Control",
-        "CDN-Cache-Control",
-        "Expires",
-        "Cache-Tag",
-        "Surrogate-Key",
-        "Access-Control-Allow-Origin",
-        "Link",
-        "X-Content-Type-Options",
-    };
+    private static final List<String> KEPT =
+            Stream.concat(
+                            Stream.of(
+                                    "Content-Encoding",
+                                    "Content-Language",
+                                    "Content-Disposition",
+                                    "Cache-Control",
+                                    "CDN-Cache-Control",
+                                    "Expires",
+                                    "Access-Control-Allow-Origin",
+                                    "Link",
+                                    "X-Content-Type-Options"),
+                            CacheTag.ALL_FIELDS.stream())
+                    .toList();
 
     private final ObjectApi.Shared shared;
     private final Exchange exchange;

@@ -47,6 +47,9 @@ class NameParserTest {
         "a.example.com and b.example.com, v1.2/a.js, v1.2/a.js",
         "a.example.com and b.example.com, /cache/example.com/a, example.com/a",
         "any, example.com/a, https://example.com/a example.com/a",
+        "example.com, https://example.com/cache/a, https://example.com/cache/a",
+        "example.com, http://example.com:8080/cache/a, a http://example.com:8080/cache/a",
+        "any, localhost:8080/cache/a, a https://localhost:8080/cache/a localhost:8080/cache/a",
         "any, a.js, a.js"
     })
     void completesWhatIsClear(String sites, String name, String meanings) {
@@ -59,6 +62,7 @@ class NameParserTest {
         "example.com, www.example.com/a, no site has the host www.example.com",
         "example.com, https://example.com/img/*, patterns are not supported",
         "example.com, /*.jpg, patterns are not supported",
+        "any, http://localhost:8080/cache/, enter a URL",
         "example.com, htps://example.com/a, enter a URL",
         "example.com, https://user@example.com/a, enter a URL",
         "example.com, https://, enter a URL",

@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +160,36 @@ class PurgeHandlerTest {
 
             rig.cluster().apply(new Purge(target, List.of(name), false));
             assertTrue(rig.ask("GET", "example.com", "/a?z=1&b=2").endsWith("v002"));
+        }
+    }
+
+    @Test
+    void namesThatGrowTooLargeAreRejected() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            // Each becomes two names of six times as many characters.
+            String many =
+                    IntStream.range(0, 404)
+                            .mapToObj(i -> i + "\\u00e9".repeat(430))
+                            .collect(Collectors.joining("\",\""));
+            for (String keys : List.of("a".repeat(20_000), many)) {
+                HttpResponse<String> purge =
+                        rig.send("POST", "/purge", "{\"keys\":[\"" + keys + "\"]}");
+                assertEquals("Nothing was purged: send fewer or shorter names.\n", purge.body());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"xkey, a", "Cache-Tag, a", "X-Cache-Tags, cat(1)", "Surrogate-Key, a|b"})
+    void aPurgeWithTheFieldOfAnUploadCoversIt(String field, String tag) throws Exception {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
+            assertEquals(201, rig.send("PUT", PATH, "upload", field, tag).statusCode());
+            assertEquals(
+                    200,
+                    rig.send("PURGE", "/", "", field, tag, "xkey-softpurge", "other").statusCode());
+            assertEquals(404, rig.get(PATH).statusCode());
         }
     }
 
