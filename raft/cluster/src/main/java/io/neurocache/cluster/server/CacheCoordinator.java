@@ -13,6 +13,7 @@ import io.neurocache.raft.Leader;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -160,13 +161,16 @@ final class CacheCoordinator {
         EdgeRequest.Purge purge = purged.purge();
         lastPurgeIndex = Math.max(lastPurgeIndex, purged.index());
         boolean isRepeated = purged.index() < entry.index();
-        boolean isFound = isRepeated;
+
         if (!isRepeated && cache != null && leaseRenewer != null) {
-            isFound |= cache.purged(new KvPurge(entry.index(), purge));
+            boolean isFound = cache.purged(new KvPurge(entry.index(), purge));
+            if (isFound) {
+                pendingPurges.found(List.of(entry.index()));
+            }
             leaseRenewer.purged(entry.index(), isFound);
         }
         if (pendingRequest != null && isLeading()) {
-            pendingPurges.add(purged.index(), pendingRequest, isFound, nowNanos);
+            pendingPurges.add(purged.index(), pendingRequest, nowNanos);
         } else if (pendingRequest != null) {
             pendingRequest.reply(PendingPurges.NOT_CONFIRMED);
         }

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
@@ -23,8 +23,8 @@ final class PendingPurges {
     /** With the commit and the way to the publisher, the reply takes 2 s at most. */
     static final long MAX_WAIT_NANOS = 1_500_000_000;
 
-    /** The maximum number of purges that edges report as found before this server applies them. */
-    private static final int MAX_EARLY = 4096;
+    /** How many purges that have found an object are remembered. */
+    private static final int MAX_FOUND = 4096;
 
     private final LeaseTable leases;
 
@@ -33,7 +33,8 @@ final class PendingPurges {
      */
     private final SequencedMap<Long, Waiting> waiting = new LinkedHashMap<>();
 
-    private final Set<Long> foundEarly = new LinkedHashSet<>();
+    /** Edges may report a find before this server applies the purge, and a retry needs it again. */
+    private final SequencedSet<Long> found = new LinkedHashSet<>();
 
     private record Waiting(Consumer<Reply> request, long sinceNanos, boolean isFound) {}
 
@@ -42,13 +43,13 @@ final class PendingPurges {
     }
 
     /** Adds a purge that was applied and that a client of this server waits for. */
-    void add(long index, PendingRequest pendingRequest, boolean isFound, long nowNanos) {
+    void add(long index, PendingRequest pendingRequest, long nowNanos) {
         Waiting first = waiting.get(index);
         Consumer<Reply> request = pendingRequest::reply;
         waiting.put(
                 index,
                 first == null
-                        ? new Waiting(request, nowNanos, isFound || foundEarly.remove(index))
+                        ? new Waiting(request, nowNanos, found.contains(index))
                         : new Waiting(
                                 first.request().andThen(request),
                                 first.sinceNanos(),
@@ -62,11 +63,9 @@ final class PendingPurges {
             Waiting pending = waiting.get(index);
             if (pending != null) {
                 waiting.put(index, new Waiting(pending.request(), pending.sinceNanos(), true));
-            } else {
-                foundEarly.add(index);
-                if (foundEarly.size() > MAX_EARLY) {
-                    foundEarly.remove(foundEarly.iterator().next());
-                }
+            }
+            if (found.add(index) && found.size() > MAX_FOUND) {
+                found.removeFirst();
             }
         }
     }
@@ -90,7 +89,6 @@ final class PendingPurges {
 
     /** Replies that all purges are unconfirmed. */
     void steppedDown() {
-        foundEarly.clear();
         waiting.values().forEach(pending -> pending.request().accept(NOT_CONFIRMED));
         waiting.clear();
     }

@@ -329,7 +329,9 @@ class PurgeIT {
                     request(
                             leader,
                             id -> new EdgeRequest.Supersede(id, leader, put, version, List.of()));
-            indexes.add(assertInstanceOf(Reply.Purged.class, reply).index());
+            Reply.Purged purged = assertInstanceOf(Reply.Purged.class, reply);
+            assertFalse(purged.found(), "no cache has the key, so a retry must not claim a find");
+            indexes.add(purged.index());
         }
         assertEquals(indexes.getFirst(), indexes.getLast());
         assertEquals(2, located(leader, "a").version());
