@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,8 +92,10 @@ class SitesIT {
             for (String start :
                     List.of("/img/", "img/", "example.com/img/", "https://example.com/img/")) {
                 https(trusting, port, "example.com", "/img/a.jpg");
-                assertEquals(
-                        200, node.get("/admin/object?key=" + start + "a.jpg").statusCode(), start);
+                // The head of a response reaches its client before the object is published.
+                String stat = "/admin/object?key=" + start + "a.jpg";
+                node.await(
+                        () -> assertDoesNotThrow(() -> node.get(stat)).statusCode() == 200, stat);
                 String explanation =
                         new String(
                                 node.get("/admin/explain?url=" + start + "a.jpg").body(),
