@@ -47,6 +47,9 @@ public final class StagedPuts {
         /** The index of the last hard purge of its key since it was staged. */
         private volatile long lastPurge;
 
+        /** Whether it was read since the last purge. After a start, only that shows its commit. */
+        private volatile boolean wasRead;
+
         private volatile boolean isAttended;
         private Result result = Result.STAGED;
 
@@ -162,18 +165,24 @@ public final class StagedPuts {
     /** Finds the object of an upload. Returns a handle with a reference or {@link Slab#NONE}. */
     public long acquire(String key, long version) {
         Staged staged = find(key, version);
-        return staged == null ? Slab.NONE : store.acquireIntact(staged.slabKey());
+        if (staged == null) {
+            return Slab.NONE;
+        }
+        staged.wasRead = true;
+        return store.acquireIntact(staged.slabKey());
     }
 
     /**
      * Records a hard purge of a key. Call it before the published objects are removed.
      *
-     * @return whether it probably covers a committed upload: one that has seen an earlier purge
+     * @return whether it probably covers a committed upload: one that has seen an earlier purge or,
+     *     if it is from before the start, has been read
      */
     boolean purged(String key, long index) {
         boolean isFound = false;
         for (Staged staged : of(key)) {
-            isFound |= staged.lastPurge > 0;
+            isFound |= staged.isRecovered ? staged.wasRead : staged.lastPurge > 0;
+            staged.wasRead = false;
             staged.lastPurge = index;
         }
         return isFound;

@@ -93,6 +93,26 @@ class StagedPutsTest {
     }
 
     @Test
+    void noPurgeFindsAnUploadThatACrashKeptFromCommitting() throws IOException {
+        stage(1, "one");
+        restart();
+
+        assertEquals(0, objects.apply(20, Purge.key(KEY)));
+        assertEquals(0, objects.apply(21, Purge.key(KEY)));
+    }
+
+    @Test
+    void onePurgeFindsAnUploadThatWasReadAfterARestart() throws IOException {
+        stage(1, "one");
+        commit(1);
+        restart();
+        store.slab().release(objects.stagedPuts().acquire(KEY, 1));
+
+        assertEquals(1, objects.apply(20, Purge.key(KEY)));
+        assertEquals(0, objects.apply(21, Purge.key(KEY)));
+    }
+
+    @Test
     void anUploadIsNotPublishedWhileANodeWithALeaseMayServeTheOldOne() throws IOException {
         stage(1, "one");
         cluster.cutOff(new PendingNode(7, 8000, 0));
