@@ -130,7 +130,6 @@
             <phase>package</phase>
             <configuration>
               <includes>
-                <include>io/neurocache/edge/eviction/LruPolicy.class</include>
                 <include>io/neurocache/edge/server/MemoryServer*</include>
                 <include>io/neurocache/edge/testing/**</include>
               </includes>

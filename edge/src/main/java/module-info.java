@@ -31,19 +31,18 @@ module io.neurocache.edge {
 
     exports io.neurocache.edge;
     exports io.neurocache.edge.access;
-    exports io.neurocache.edge.catalog;
+    exports io.neurocache.edge.address;
     exports io.neurocache.edge.client;
     exports io.neurocache.edge.coherence;
     exports io.neurocache.edge.config;
     exports io.neurocache.edge.environment;
-    exports io.neurocache.edge.eviction;
     exports io.neurocache.edge.exchange;
-    exports io.neurocache.edge.explain;
+    exports io.neurocache.edge.glob;
     exports io.neurocache.edge.http;
     exports io.neurocache.edge.insight;
     exports io.neurocache.edge.rules;
     exports io.neurocache.edge.server;
+    exports io.neurocache.edge.server.limits;
     exports io.neurocache.edge.tls;
-    exports io.neurocache.edge.traffic;
     exports io.neurocache.edge.upstream;
 }

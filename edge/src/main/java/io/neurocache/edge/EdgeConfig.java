@@ -1,7 +1,7 @@
 package io.neurocache.edge;
 
 import io.neurocache.edge.access.AccessToken;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.tls.CertificateSource;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.neurocache.edge;
 
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.SyntheticResponses;
-import io.neurocache.edge.config.AddressRange;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;

@@ -1,6 +1,6 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.environment.EdgeClock;

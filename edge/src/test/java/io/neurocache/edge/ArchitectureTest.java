@@ -37,35 +37,34 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> USES =
             table(
                     """
-                    environment:
                     http:
+                    glob: http
+                    address: http
                     rules: http
                     coherence: http rules
-                    config: http rules coherence
-                    insight: http
-                    eviction: config
-                    tls: http config
-                    access: environment http config
-                    exchange: http config insight
-                    traffic: config insight exchange
-                    explain: http rules coherence config exchange
-                    catalog: http coherence
-                    context: environment coherence config insight catalog
-                    client: http config tls
-                    client.message: http config client
-                    client.transport: config tls
-                    client.pool: http config tls client client.message client.transport
-                    store: environment http rules coherence config insight eviction catalog
-                    upstream: environment http rules coherence config insight exchange tls catalog client
+                    config: http glob address rules coherence
+                    exchange: http address config
+                    insight: http rules coherence config exchange
+                    environment: coherence config insight
+                    tls: http address config
+                    access: environment http address config
+                    client: http address config tls
+                    client.message: http address config client
+                    client.transport: address config tls
+                    client.pool: http address config tls client client.message client.transport
+                    store: environment http rules coherence config exchange insight
+                    upstream: environment http address rules coherence config insight exchange tls client
                     compression: environment http rules coherence insight store
-                    fill: environment http rules coherence config insight exchange explain client store \
-                          upstream compression context
-                    cache: environment http rules coherence config insight exchange explain catalog client \
-                           store upstream compression fill context
-                    write: environment http rules coherence config insight exchange catalog store upstream \
-                           client cache context
-                    reporting: environment http rules coherence insight catalog store
-                    server: http config insight tls exchange
+                    fill: environment http address rules coherence config insight exchange client store \
+                          upstream compression
+                    cache: environment http address rules coherence config insight exchange client store \
+                           upstream compression fill
+                    write: environment http glob rules coherence config insight exchange store upstream \
+                           client cache
+                    reporting: environment http rules coherence insight store
+                    server.limits: http exchange
+                    server.codec: http server.limits
+                    server: http address config tls exchange server.limits server.codec
                     """);
 
     private static Map<String, Set<String>> table(String text) {
@@ -118,7 +117,12 @@ class ArchitectureTest {
             classes()
                     .that()
                     .resideInAnyPackage(
-                            ROOT + ".http", ROOT + ".rules", ROOT + ".coherence", ROOT + ".config")
+                            ROOT + ".http",
+                            ROOT + ".glob",
+                            ROOT + ".address",
+                            ROOT + ".rules",
+                            ROOT + ".coherence",
+                            ROOT + ".config")
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
@@ -137,7 +141,7 @@ class ArchitectureTest {
 
     /** Sockets and certificates live in real time. */
     private static final String[] OUTSIDE = {
-        ROOT + ".environment", ROOT + ".server", ROOT + ".client..", ROOT + ".tls"
+        ROOT + ".environment", ROOT + ".server..", ROOT + ".client..", ROOT + ".tls"
     };
 
     private static final Pattern SYSTEM_TIME_OR_THREAD =
@@ -186,7 +190,7 @@ class ArchitectureTest {
     static final ArchRule onlyServersAndClientsKnowProtocols =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages(ROOT + ".server", ROOT + ".client..")
+                    .resideOutsideOfPackages(ROOT + ".server..", ROOT + ".client..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.netty.handler.codec..");

@@ -2,12 +2,12 @@ package io.neurocache.edge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Rules;
 import java.nio.file.Path;
 import java.util.List;

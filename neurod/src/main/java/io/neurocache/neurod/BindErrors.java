@@ -1,6 +1,6 @@
 package io.neurocache.neurod;
 
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;

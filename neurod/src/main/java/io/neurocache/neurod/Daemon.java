@@ -2,7 +2,7 @@ package io.neurocache.neurod;
 
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.config.Origins;

@@ -9,7 +9,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.server.ClusterServerConfig;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.access;
 
 import io.neurocache.edge.access.AccessTokens.Scope;
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;

@@ -1,21 +1,21 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.compression.Compressor;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.context.EdgeContext;
 import io.neurocache.edge.environment.EdgeClock;
+import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.explain.RequestHistory;
+import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.MissReason;
+import io.neurocache.edge.insight.RequestHistory;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Scrubber;

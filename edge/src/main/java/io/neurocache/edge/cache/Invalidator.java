@@ -1,8 +1,8 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.environment.EdgeClock;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.tls.KeyFingerprint;
 import java.util.Set;
 

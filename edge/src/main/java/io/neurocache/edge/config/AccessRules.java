@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.time.Duration;

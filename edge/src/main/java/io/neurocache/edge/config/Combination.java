@@ -1,5 +1,7 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.glob.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

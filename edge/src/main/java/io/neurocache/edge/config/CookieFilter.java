@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.glob.Glob;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.neurocache.edge.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.address.HostMap;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostPort;
 import java.util.List;
 
 /**

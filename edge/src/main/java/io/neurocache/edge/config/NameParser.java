@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;

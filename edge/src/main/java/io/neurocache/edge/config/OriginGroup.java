@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.http.Tokens;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.rules.StorePolicy.Caching;

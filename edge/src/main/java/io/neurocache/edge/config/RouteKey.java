@@ -1,11 +1,14 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.OriginRules.Balance;
 import io.neurocache.edge.config.OriginRules.Http2;
 import io.neurocache.edge.config.Route.WhenPartitioned;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.rules.StorePolicy;

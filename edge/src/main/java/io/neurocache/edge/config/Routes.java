@@ -1,5 +1,8 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;

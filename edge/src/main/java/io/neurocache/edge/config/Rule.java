@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import java.util.Collection;

@@ -1,6 +1,8 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Combination.Matched;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;

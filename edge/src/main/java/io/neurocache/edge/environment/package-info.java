@@ -1,6 +1,6 @@
 /**
- * Time, background threads and randomness. Apart from its sockets, the edge has no other access to
- * them, so that a test can run it in one thread and in simulated time.
+ * What an edge gets from the node around it. Apart from its sockets, it has no other access to
+ * time, threads and randomness, so that a test can run it in one thread and in simulated time.
  *
  * <p>Unless a class says otherwise, it is safe from any thread.
  */

@@ -3,7 +3,6 @@ package io.neurocache.edge.exchange;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.MissReason;
 import org.jspecify.annotations.Nullable;
 
 /**

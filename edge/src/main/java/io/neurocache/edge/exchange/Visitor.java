@@ -1,7 +1,7 @@
 package io.neurocache.edge.exchange;
 
 import io.netty.util.NetUtil;
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;

@@ -1,10 +1,7 @@
 /**
- * Shows other modules what the cache does ({@link io.neurocache.edge.insight.CacheObserver}) and
- * what it contains ({@link io.neurocache.edge.insight.CacheInspector}).
+ * What other modules see of the cache: request counts, why a URL is or is not cached, and the
+ * interfaces for observers and eviction policies.
  *
  * <p>Unless a class says otherwise, it is safe from any thread.
  */
-@NullMarked
 package io.neurocache.edge.insight;
-
-import org.jspecify.annotations.NullMarked;

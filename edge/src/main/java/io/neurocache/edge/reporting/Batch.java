@@ -1,6 +1,6 @@
 package io.neurocache.edge.reporting;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

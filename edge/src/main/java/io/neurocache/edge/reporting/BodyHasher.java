@@ -1,6 +1,6 @@
 package io.neurocache.edge.reporting;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.http.BodyDigest;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

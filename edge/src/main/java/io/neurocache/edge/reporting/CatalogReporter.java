@@ -1,7 +1,7 @@
 package io.neurocache.edge.reporting;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.environment.Worker;

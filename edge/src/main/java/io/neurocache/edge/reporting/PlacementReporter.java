@@ -1,6 +1,6 @@
 package io.neurocache.edge.reporting;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -58,4 +58,17 @@ final class DeadlineSweeper implements Runnable {
         }
         cursor = null;
     }
+
+    /**
+     * Deadlines that the {@link DeadlineSweeper} of an event loop checks periodically. Confined to
+     * that loop.
+     */
+    abstract static class DeadlineCheck {
+        @Nullable DeadlineCheck previous;
+        @Nullable DeadlineCheck next;
+        boolean watched;
+
+        /** Checks the deadlines. May remove this or any other check of the loop. */
+        abstract void check(long nowNanos);
+    }
 }

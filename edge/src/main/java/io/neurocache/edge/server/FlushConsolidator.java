@@ -1,7 +1,7 @@
 package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
 
 /**
  * Flushes a channel once per event loop iteration, so that head, body and end of a response take

@@ -8,16 +8,23 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.server.Http1Message.Rejected;
-import io.neurocache.edge.server.Http1Message.Request;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.codec.Http1Decoder;
+import io.neurocache.edge.server.codec.Http1Head;
+import io.neurocache.edge.server.codec.Http1Message.Rejected;
+import io.neurocache.edge.server.codec.Http1Message.Request;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.RejectReason;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -141,7 +148,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == Drain.EVENT && state == State.IDLE && !decoder.headStarted()) {
+        if (event == ServerContext.Drain.EVENT && state == State.IDLE && !decoder.headStarted()) {
             closeNow();
         } else if (event == ChannelInputShutdownEvent.INSTANCE && exchange != null) {
             exchange.body.end(Fields.EMPTY);
@@ -356,7 +363,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
                         (ChannelFutureListener)
                                 done -> {
                                     sinceNanos = System.nanoTime();
-                                    HalfClose.shutdownOutput(done.channel());
+                                    shutdownOutput(done.channel());
                                 });
         resumeDecoder();
     }
@@ -419,6 +426,19 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             sinceNanos = nowNanos;
         } else if (serverContext.draining() && nowNanos - sinceNanos > LINGER_NANOS) {
             closeNow();
+        }
+    }
+
+    /** Closes the sending direction of a connection while the client may still send. */
+    private static void shutdownOutput(Channel channel) {
+        if (!channel.isActive()) {
+            return;
+        }
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null) {
+            Futures.ignored(tls.closeOutbound());
+        } else if (channel instanceof DuplexChannel duplex) {
+            Futures.ignored(duplex.shutdownOutput());
         }
     }
 }

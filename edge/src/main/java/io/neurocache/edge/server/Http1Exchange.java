@@ -7,7 +7,9 @@ import io.netty.util.AttributeMap;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.server.Http1Message.Request;
+import io.neurocache.edge.server.codec.HeadBuffer;
+import io.neurocache.edge.server.codec.Http1Head;
+import io.neurocache.edge.server.codec.Http1Message.Request;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 

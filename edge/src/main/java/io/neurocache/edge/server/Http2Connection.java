@@ -33,7 +33,9 @@ import io.netty.handler.codec.http2.Http2StreamChannelOption;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.RejectReason;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +133,10 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void opened(Http2StreamChannel stream) {
         stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, false);
-        stream.pipeline().addLast(new Http2StreamHandler(streams, new Http2Output(stream, this)));
+        stream.pipeline()
+                .addLast(
+                        new Http2RequestStream.Input(
+                                streams, new Http2RequestStream(stream, this)));
     }
 
     /** Called for each DATA frame of a response. */
@@ -165,7 +170,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     private static void countRejection(ServerContext serverContext, Channel channel, int status) {
         serverContext.counters.countRejection(RejectReason.of(status));
         serverContext.recordRejection(
-                RejectedRequest.UNKNOWN,
+                ServerContext.UNKNOWN_REQUEST,
                 HttpVersion.HTTP_2,
                 ProxyProtocol.clientAddress(channel),
                 status,
@@ -263,7 +268,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == Drain.EVENT) {
+        if (event == ServerContext.Drain.EVENT) {
             goAway(ctx);
         }
         ctx.fireUserEventTriggered(event);

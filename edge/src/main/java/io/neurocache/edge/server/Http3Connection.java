@@ -17,7 +17,10 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.HttpVersion;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.QuicBuffers;
+import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +101,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         activeStreams++;
         nextStreamId = Math.max(nextStreamId, stream.streamId() + STREAM_ID_STEP);
         stream.closeFuture().addListener(_ -> activeStreams--);
-        stream.pipeline().addLast(new Http3StreamHandler(streams, stream, buffers));
+        stream.pipeline().addLast(new Http3RequestStream.Input(streams, stream, buffers));
     }
 
     private void countControlFrame() {
@@ -167,7 +170,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == Drain.EVENT && !draining) {
+        if (event == ServerContext.Drain.EVENT && !draining) {
             startDraining();
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
             // Netty would keep the channel open until the idle timeout.

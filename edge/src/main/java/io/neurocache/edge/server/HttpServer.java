@@ -14,8 +14,11 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Check;
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
@@ -186,7 +189,8 @@ public final class HttpServer implements AutoCloseable {
             Futures.ignored(channel.close());
             return;
         }
-        pipeline.addLast(new PortUnification(serverContext, protocolPipelines, channel));
+        pipeline.addLast(
+                new ProtocolPipelines.PortUnification(serverContext, protocolPipelines, channel));
     }
 
     /** Returns the bound address. TCP and UDP use the same port. */
@@ -250,7 +254,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private static void announceDrain(Channel channel) {
-        channel.pipeline().fireUserEventTriggered(Drain.EVENT);
+        channel.pipeline().fireUserEventTriggered(ServerContext.Drain.EVENT);
     }
 
     private static boolean awaitClosed(ChannelGroup connections, long endNanos) {

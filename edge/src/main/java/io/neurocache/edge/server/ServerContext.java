@@ -5,10 +5,20 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.exchange.MissReason;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.ServerCounters;
+import io.neurocache.edge.server.limits.ServerLimits;
+import io.neurocache.edge.server.limits.ServerTimeouts;
+import io.neurocache.edge.server.limits.UploadRate;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -23,6 +33,14 @@ import org.jspecify.annotations.Nullable;
  * DeadlineSweeper} is confined to its event loop.
  */
 final class ServerContext {
+    /** Represents a request whose header section could not be read. */
+    static final RequestHead UNKNOWN_REQUEST = new RequestHead("", "", "", "", Fields.EMPTY);
+
+    /** A user event that signals a connection to finish its requests and accept no new ones. */
+    enum Drain {
+        EVENT
+    }
+
     final ServerOptions options;
     final ServerLimits limits;
     final ServerTimeouts timeouts;
@@ -142,5 +160,51 @@ final class ServerContext {
 
     void stopTicks() {
         ticks.forEach(tick -> tick.cancel(false));
+    }
+
+    /**
+     * The end of a request that the server rejected before there was an exchange. Immutable.
+     *
+     * @param request what is known of it; the method and the target may be empty
+     * @param nanos the time since its first byte, if known
+     */
+    private record RejectedRequest(
+            RequestHead request, HttpVersion protocol, Visitor visitor, int status, long nanos)
+            implements RequestRecord {
+
+        @Override
+        public long bodyBytes() {
+            return 0;
+        }
+
+        @Override
+        public long firstByteNanos() {
+            return nanos;
+        }
+
+        @Override
+        public boolean isComplete() {
+            return false;
+        }
+
+        @Override
+        public Outcome source() {
+            return Outcome.LOCAL;
+        }
+
+        @Override
+        public @Nullable MissReason missReason() {
+            return null;
+        }
+
+        @Override
+        public @Nullable Route route() {
+            return null;
+        }
+
+        @Override
+        public String upstream() {
+            return "";
+        }
     }
 }

@@ -1,8 +1,10 @@
 package io.neurocache.edge.server;
 
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.server.limits.ServerLimits;
+import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;

@@ -10,7 +10,8 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import java.net.InetSocketAddress;
 
 /** An exchange on a stream of an HTTP/2 or HTTP/3 connection. */

@@ -6,7 +6,12 @@ import io.netty.channel.ChannelFuture;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.codec.Http1Head;
+import io.neurocache.edge.server.codec.StreamHead;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -54,7 +59,7 @@ final class StreamInput {
     private StreamHead.Result.@Nullable Valid waiting;
 
     /** What is known of a request that is rejected before its exchange begins. */
-    private RequestHead received = RejectedRequest.UNKNOWN;
+    private RequestHead received = ServerContext.UNKNOWN_REQUEST;
 
     private boolean headSeen;
     private boolean inputEnded;
@@ -282,7 +287,7 @@ final class StreamInput {
                     connection.remoteAddress(),
                     status,
                     System.nanoTime() - startNanos);
-            received = RejectedRequest.UNKNOWN;
+            received = ServerContext.UNKNOWN_REQUEST;
         }
     }
 

@@ -8,7 +8,11 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
 import io.neurocache.edge.http.MappedBytes;
-import io.neurocache.edge.server.MemoryBudget.Share;
+import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.edge.server.limits.InputMeter;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetAddress;
 import java.util.function.LongSupplier;
 

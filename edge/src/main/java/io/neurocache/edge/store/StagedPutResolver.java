@@ -1,9 +1,9 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.catalog.ObjectCatalog.Known;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
+import io.neurocache.edge.coherence.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.environment.Worker;

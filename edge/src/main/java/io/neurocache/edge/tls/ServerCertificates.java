@@ -1,6 +1,6 @@
 package io.neurocache.edge.tls;
 
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;

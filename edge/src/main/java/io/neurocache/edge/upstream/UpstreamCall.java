@@ -1,11 +1,11 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.catalog.ObjectCatalog.Known;
 import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheKey;

@@ -1,8 +1,6 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.catalog.ObjectCatalog;
-import io.neurocache.edge.catalog.ObjectCatalog.Known;
 import io.neurocache.edge.client.BufferBudget;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -11,6 +9,8 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.environment.EdgeClock;

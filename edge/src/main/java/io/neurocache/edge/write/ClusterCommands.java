@@ -2,9 +2,9 @@ package io.neurocache.edge.write;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.SyntheticResponses;
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.config.Routes;

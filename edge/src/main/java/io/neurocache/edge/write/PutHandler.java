@@ -1,10 +1,10 @@
 package io.neurocache.edge.write;
 
 import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.catalog.ObjectCatalog.Content;
-import io.neurocache.edge.catalog.ObjectCatalog.Held;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
+import io.neurocache.edge.coherence.ObjectCatalog.Content;
+import io.neurocache.edge.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.http.Fields;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.access.AccessTokens.Scope;
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;

@@ -3,13 +3,13 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.eviction.EvictionPolicy;
-import io.neurocache.edge.eviction.LruPolicy;
-import io.neurocache.edge.eviction.ObjectWords;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.insight.EvictionPolicy;
+import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.Map;

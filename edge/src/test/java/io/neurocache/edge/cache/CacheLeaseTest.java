@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Cluster.PendingNode;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.edge.traffic.RouteTraffic;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.HostMap;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;

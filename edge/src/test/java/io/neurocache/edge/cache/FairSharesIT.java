@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.insight.CacheInspector.InUse;
-import io.neurocache.edge.server.RejectReason;
+import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;

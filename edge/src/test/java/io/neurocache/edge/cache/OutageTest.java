@@ -2,10 +2,10 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.TagHashes;
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.Await;

@@ -3,8 +3,8 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Limits;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

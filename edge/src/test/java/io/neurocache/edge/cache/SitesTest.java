@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.HostMap;
 import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;

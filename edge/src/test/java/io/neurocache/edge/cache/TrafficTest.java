@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.insight.MissReason;
+import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.edge.traffic.RouteTraffic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.NamedPattern.Place;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Rules;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Rules;
 import java.time.Duration;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;

@@ -3,10 +3,10 @@ package io.neurocache.edge.fill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;

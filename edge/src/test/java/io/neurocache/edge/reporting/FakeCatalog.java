@@ -1,8 +1,8 @@
 package io.neurocache.edge.reporting;
 
 import io.neurocache.base.Check;
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.neurocache.edge.rules;
 
 import static io.neurocache.edge.testing.LinearTime.assertLinear;
 
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.config.CookieFilter;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;

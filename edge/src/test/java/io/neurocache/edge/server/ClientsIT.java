@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http3Clients;
 import java.io.IOException;
 import java.net.URI;

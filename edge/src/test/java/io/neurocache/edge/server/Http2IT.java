@@ -3,6 +3,8 @@ package io.neurocache.edge.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http2Frames;
 import java.io.IOException;
 import java.util.ArrayList;

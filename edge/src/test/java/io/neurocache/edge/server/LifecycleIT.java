@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Http3Clients;
 import java.io.IOException;

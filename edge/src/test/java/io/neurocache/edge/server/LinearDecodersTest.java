@@ -15,6 +15,8 @@ import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.neurocache.edge.server.codec.Http1Decoder;
+import io.neurocache.edge.server.limits.ServerLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import io.neurocache.edge.exchange.ExchangeHandler;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.ServerCounters;
 import java.net.InetAddress;
 
 /** The HTTP/1.1 server for channels that are no sockets. Confined to its event loop. */

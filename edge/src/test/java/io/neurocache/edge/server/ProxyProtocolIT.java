@@ -3,7 +3,9 @@ package io.neurocache.edge.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.edge.server.limits.ServerTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

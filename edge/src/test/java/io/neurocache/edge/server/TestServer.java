@@ -1,7 +1,7 @@
 package io.neurocache.edge.server;
 
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
 import java.io.IOException;
 import java.net.URI;

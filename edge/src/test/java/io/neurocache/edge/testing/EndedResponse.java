@@ -1,13 +1,13 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.insight.MissReason;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

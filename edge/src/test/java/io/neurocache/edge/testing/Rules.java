@@ -1,10 +1,10 @@
 package io.neurocache.edge.testing;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import java.util.List;
 
 /** Rules for tests, which have no origins.yaml. */

@@ -1,7 +1,7 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.catalog.ObjectCatalog;
 import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.neurocache.edge.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;

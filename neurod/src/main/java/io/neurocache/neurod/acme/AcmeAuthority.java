@@ -1,6 +1,6 @@
 package io.neurocache.neurod.acme;
 
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.tls.AcmeCertificates;
 import io.neurocache.edge.tls.ServerCertificate;

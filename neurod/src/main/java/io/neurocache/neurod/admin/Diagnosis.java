@@ -2,11 +2,11 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.explain.OriginResponse;
-import io.neurocache.edge.explain.StoredCopy;
-import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.insight.OriginResponse;
+import io.neurocache.edge.insight.StoredCopy;
+import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.config.TrackingParameters;

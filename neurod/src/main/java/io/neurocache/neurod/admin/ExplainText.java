@@ -2,9 +2,9 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.explain.OriginError;
-import io.neurocache.edge.explain.OriginResponse;
-import io.neurocache.edge.explain.StoredCopy;
+import io.neurocache.edge.insight.OriginError;
+import io.neurocache.edge.insight.OriginResponse;
+import io.neurocache.edge.insight.StoredCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,10 +1,10 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.explain.OriginResponse;
-import io.neurocache.edge.explain.StoredCopy;
-import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.insight.OriginResponse;
+import io.neurocache.edge.insight.StoredCopy;
+import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.neurod.config.Origins;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,12 +1,12 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Route;
-import io.neurocache.edge.explain.OriginError;
-import io.neurocache.edge.explain.OriginResponse;
-import io.neurocache.edge.explain.UrlReport;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.insight.OriginError;
+import io.neurocache.edge.insight.OriginResponse;
+import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.neurod.admin.Diagnosis.Change;

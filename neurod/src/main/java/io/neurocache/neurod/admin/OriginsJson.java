@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;

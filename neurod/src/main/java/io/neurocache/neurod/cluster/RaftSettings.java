@@ -1,7 +1,7 @@
 package io.neurocache.neurod.cluster;
 
 import io.neurocache.cluster.server.ClusterServerConfig;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.neurod.config.Nodes;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;

@@ -1,6 +1,6 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.tls.CertificateSource;

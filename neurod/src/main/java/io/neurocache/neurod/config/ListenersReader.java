@@ -1,7 +1,7 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.config.AddressRange;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.config.Units;

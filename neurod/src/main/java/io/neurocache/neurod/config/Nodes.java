@@ -1,6 +1,6 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import java.util.List;
 import java.util.Locale;

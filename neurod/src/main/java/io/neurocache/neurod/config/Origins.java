@@ -1,7 +1,7 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.base.x509.InvalidCertificateException;
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;

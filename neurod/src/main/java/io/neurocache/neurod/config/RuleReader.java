@@ -1,13 +1,13 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.Glob;
 import io.neurocache.edge.config.NamedPattern;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.neurocache.neurod.config;
 
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.RouteKey;

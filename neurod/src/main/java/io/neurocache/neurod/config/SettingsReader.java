@@ -1,7 +1,7 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.base.Suggestion;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Units;

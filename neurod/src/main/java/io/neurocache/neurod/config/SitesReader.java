@@ -1,8 +1,8 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Conditions;
-import io.neurocache.edge.config.HostMap;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.traffic.RouteTraffic;
+import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBody.KeyCount;
 import io.neurocache.neurod.eviction.EvictionManager;

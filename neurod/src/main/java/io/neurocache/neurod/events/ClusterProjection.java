@@ -2,7 +2,7 @@ package io.neurocache.neurod.events;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.neurod.events.journal.Event;

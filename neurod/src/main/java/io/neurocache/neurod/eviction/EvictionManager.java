@@ -1,7 +1,7 @@
 package io.neurocache.neurod.eviction;
 
-import io.neurocache.edge.eviction.EvictionPolicy;
-import io.neurocache.edge.eviction.ObjectWords;
+import io.neurocache.edge.insight.EvictionPolicy;
+import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.predict.eviction.GroupWeights;

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.eviction;
 
 import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.eviction.EvictionPolicy;
-import io.neurocache.edge.eviction.ObjectWords;
-import io.neurocache.edge.eviction.ReadBuffer;
+import io.neurocache.edge.insight.EvictionPolicy;
+import io.neurocache.edge.insight.ObjectWords;
+import io.neurocache.edge.insight.ReadBuffer;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;

@@ -2,7 +2,7 @@ package io.neurocache.neurod.health;
 
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.health;
 
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.accesslog.AccessLog;

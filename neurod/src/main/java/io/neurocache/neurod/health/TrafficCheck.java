@@ -1,12 +1,12 @@
 package io.neurocache.neurod.health;
 
 import io.neurocache.edge.Edge;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Outcome;
-import io.neurocache.edge.traffic.RouteTraffic;
+import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import static io.neurocache.edge.exchange.Outcome.HITS;
 import static io.neurocache.edge.exchange.Outcome.MISSES;
 import static io.neurocache.edge.exchange.Outcome.OF_VISITORS;
 
+import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.insight.EdgeCounters;
-import io.neurocache.edge.insight.MissReason;
-import io.neurocache.edge.server.RejectReason;
+import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.neurod.metrics.Metric.Section;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.raft.HardState;

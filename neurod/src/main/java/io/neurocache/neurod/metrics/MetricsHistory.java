@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.traffic.RouteTraffic;
+import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.ByteArrayInputStream;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.admin.AdminJson;
-import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Rules;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
-import io.neurocache.edge.config.HostPort;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.upstream.PeerSet;
 import io.neurocache.raft.ByteString;

@@ -9,7 +9,7 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.TouchedObject;
-import io.neurocache.edge.catalog.ObjectCatalog;
+import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.config.AddressRange;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.BusyHours;
-import io.neurocache.edge.config.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Balance;

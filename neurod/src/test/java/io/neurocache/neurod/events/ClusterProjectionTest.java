@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.edge.config.Glob;
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;

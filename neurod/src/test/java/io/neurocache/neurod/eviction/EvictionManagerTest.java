@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.BusyHours;
 import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.eviction.EvictionPolicy;
+import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.predict.eviction.GroupWeights;

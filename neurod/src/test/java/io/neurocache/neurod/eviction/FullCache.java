@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.eviction.EvictionPolicy;
-import io.neurocache.edge.eviction.ObjectWords;
+import io.neurocache.edge.insight.EvictionPolicy;
+import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.slab.OffHeapTable;

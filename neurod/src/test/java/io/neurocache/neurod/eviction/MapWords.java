@@ -1,6 +1,6 @@
 package io.neurocache.neurod.eviction;
 
-import io.neurocache.edge.eviction.ObjectWords;
+import io.neurocache.edge.insight.ObjectWords;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.OriginCost;
-import io.neurocache.edge.eviction.EvictionPolicy;
+import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.Objective;

@@ -3,7 +3,7 @@ package io.neurocache.neurod.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.server.ServerTimeouts;
+import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;

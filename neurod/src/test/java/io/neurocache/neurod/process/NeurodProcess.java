@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.neurocache.edge.config.OriginAddress;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.raft.testing.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;

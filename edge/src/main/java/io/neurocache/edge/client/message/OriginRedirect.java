@@ -1,6 +1,6 @@
 package io.neurocache.edge.client.message;
 
-import io.neurocache.edge.config.HostMap;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -10,7 +11,6 @@ import io.neurocache.edge.client.message.OriginRedirect;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.client.message.S3Signer;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.S3Access;

@@ -2,10 +2,10 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginOptions;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.http.RequestHead;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginOptions.Pooling;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;

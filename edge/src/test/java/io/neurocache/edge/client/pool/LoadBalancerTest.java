@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;

@@ -3,11 +3,11 @@ package io.neurocache.edge.client.pool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.testing.Conversation;

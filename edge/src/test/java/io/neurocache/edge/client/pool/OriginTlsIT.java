@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.transport.OriginTls;
-import io.neurocache.edge.config.OriginAddress;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.tls.DevelopmentAuthority;

@@ -1,0 +1,119 @@
+package io.neurocache.edge.address;
+
+import io.neurocache.edge.http.Authority;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values by host name. An exact name wins over a wildcard: {@code *.example.com} matches one label
+ * before {@code example.com}, not for the bare domain.
+ *
+ * <p>Immutable.
+ */
+public final class HostMap<T> {
+    private final Map<String, T> values = new LinkedHashMap<>();
+
+    /**
+     * Creates a map.
+     *
+     * @param values by host, in any spelling that {@link #normalized} accepts
+     */
+    public HostMap(Map<String, T> values) {
+        values.forEach((host, value) -> this.values.put(normalized(host), value));
+    }
+
+    /**
+     * Returns the value for a host, or null. Does not allocate for a host that is listed and
+     * already normalized.
+     *
+     * @param authority a host with an optional port, in any case
+     */
+    public @Nullable T find(String authority) {
+        T exact = values.get(authority);
+        if (exact != null || values.isEmpty()) {
+            return exact;
+        }
+        String host = normalized(authority);
+        T named = values.get(host);
+        int dot = host.indexOf('.');
+        return named != null || dot <= 0 ? named : values.get("*" + host.substring(dot));
+    }
+
+    /**
+     * Returns the one spelling under which a host is listed: in lower case, without a port and
+     * without the dot at the end of a fully qualified name; an IPv6 address in brackets.
+     */
+    public static String normalized(String authority) {
+        if (!authority.startsWith("[") && HostPort.isLiteralAddress(authority)) {
+            return HostPort.bracketed(authority);
+        }
+        String host = Authority.canonical(authority);
+        int colon = host.lastIndexOf(':');
+        return colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
+    }
+
+    /** Returns whether a host is a name, which TLS clients can send, and not an address. */
+    public static boolean isName(String host) {
+        return !host.startsWith("[") && !HostPort.isLiteralAddress(host);
+    }
+
+    /** Returns whether a list of names and wildcards, as in a certificate, covers a host. */
+    public static boolean covers(List<String> names, String host) {
+        Map<String, Boolean> covered = new LinkedHashMap<>();
+        names.forEach(name -> covered.put(name, true));
+        return new HostMap<>(covered).find(host) != null;
+    }
+
+    /** Converts a value, and may fail. */
+    public interface Converter<T, R, E extends Exception> {
+        /** Returns the converted value. */
+        R convert(T value) throws E;
+    }
+
+    /** Returns a map with converted values. Each distinct value is converted once. */
+    public <R, E extends Exception> HostMap<R> map(Converter<T, R, E> converter) throws E {
+        IdentityHashMap<T, R> converted = new IdentityHashMap<>();
+        Map<String, R> byHost = new LinkedHashMap<>();
+        for (Map.Entry<String, T> entry : values.entrySet()) {
+            R result = converted.get(entry.getValue());
+            if (result == null) {
+                result = converter.convert(entry.getValue());
+                converted.put(entry.getValue(), result);
+            }
+            byHost.put(entry.getKey(), result);
+        }
+        return new HostMap<>(byHost);
+    }
+
+    /** Returns the hosts and wildcards, in the order in which they were added. */
+    public Set<String> hosts() {
+        return Collections.unmodifiableSet(values.keySet());
+    }
+
+    /** Returns the distinct values, in the order in which they were added. */
+    public Collection<T> values() {
+        return new LinkedHashSet<>(values.values());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HostMap<?> map && map.values.equals(values);
+    }
+
+    @Override
+    public int hashCode() {
+        return values.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return values.toString();
+    }
+}

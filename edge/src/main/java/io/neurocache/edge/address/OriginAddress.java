@@ -1,0 +1,116 @@
+package io.neurocache.edge.address;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The address of an origin server: scheme, host and port, and the path below which it has the site.
+ *
+ * @param tls whether the scheme is https
+ * @param host in lower case; an IPv6 address without brackets
+ * @param port 1 to 65535
+ * @param path empty, or a path such as {@code /base} that precedes that of each request
+ */
+public record OriginAddress(boolean tls, String host, int port, String path) {
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+    private static final int MAX_PORT = 65_535;
+
+    /** Segments of unreserved characters, but none of dots only. */
+    private static final Pattern PATH = Pattern.compile("(/(?!\\.+(/|$))[A-Za-z0-9._~-]+)+");
+
+    public OriginAddress {
+        host = host.toLowerCase(Locale.ROOT);
+        @Nullable String error = HostPort.hostError(host);
+        if (error != null) {
+            throw new IllegalArgumentException(error);
+        }
+        if (port < 1 || port > MAX_PORT) {
+            throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
+        }
+        if (!path.isEmpty() && !PATH.matcher(path).matches()) {
+            throw new IllegalArgumentException("the path of an origin must be like /base/files");
+        }
+    }
+
+    /**
+     * Parses {@code http://host[:port][/path]} or {@code https://host[:port][/path]}, with or
+     * without a trailing slash.
+     *
+     * @throws IllegalArgumentException when the text is not valid; the message says what is
+     *     accepted
+     */
+    public static OriginAddress parse(String url) {
+        int schemeEnd = url.indexOf("://");
+        String scheme = schemeEnd < 0 ? "" : url.substring(0, schemeEnd).toLowerCase(Locale.ROOT);
+        if (!scheme.equals("http") && !scheme.equals("https")) {
+            throw new IllegalArgumentException(
+                    "an origin must be http://HOST[:PORT][/PATH] or https://HOST[:PORT][/PATH]");
+        }
+        String rest = url.substring(schemeEnd + "://".length());
+        requireAuthorityAndPath(rest);
+        if (rest.endsWith("/")) {
+            rest = rest.substring(0, rest.length() - 1);
+        }
+        int slash = rest.indexOf('/');
+        String authority = slash < 0 ? rest : rest.substring(0, slash);
+        String path = slash < 0 ? "" : rest.substring(slash);
+        boolean tls = scheme.equals("https");
+        int defaultPort = tls ? HTTPS_PORT : HTTP_PORT;
+        int hostEnd = authority.startsWith("[") ? authority.indexOf(']') + 1 : 0;
+        if (authority.startsWith("[") && hostEnd == 0) {
+            throw new IllegalArgumentException("[ is not closed");
+        }
+        int colon = authority.indexOf(':', hostEnd);
+        if (colon < 0) {
+            colon = authority.length();
+        }
+        if (colon != authority.length() && authority.indexOf(':', colon + 1) >= 0) {
+            throw new IllegalArgumentException("an IPv6 address needs brackets: http://[::1]:80");
+        }
+        int port =
+                colon == authority.length()
+                        ? defaultPort
+                        : HostPort.parsePort(authority.substring(colon + 1));
+        return new OriginAddress(tls, unbracketed(authority.substring(0, colon)), port, path);
+    }
+
+    private static void requireAuthorityAndPath(String text) {
+        if (text.indexOf('@') >= 0) {
+            throw new IllegalArgumentException(
+                    "an origin must not contain a user name or password");
+        }
+        if (text.indexOf('?') >= 0 || text.indexOf('#') >= 0) {
+            throw new IllegalArgumentException("an origin must not have a query or a fragment");
+        }
+    }
+
+    private static String unbracketed(String host) {
+        if (!host.startsWith("[")) {
+            return host;
+        }
+        String literal = host.endsWith("]") ? host.substring(1, host.length() - 1) : "";
+        if (literal.indexOf(':') < 0) {
+            throw new IllegalArgumentException("[ ] must enclose an IPv6 address");
+        }
+        return literal;
+    }
+
+    /** Returns the value for a Host header: without the port if it is the scheme's default. */
+    public String authority() {
+        String name = HostPort.bracketed(host);
+        return port == (tls ? HTTPS_PORT : HTTP_PORT) ? name : name + ":" + port;
+    }
+
+    /** Returns {@code host:port}, an IPv6 address in brackets. */
+    public String hostAndPort() {
+        return HostPort.bracketed(host) + ":" + port;
+    }
+
+    /** Returns the address as a URL. */
+    @Override
+    public String toString() {
+        return (tls ? "https://" : "http://") + authority() + path;
+    }
+}

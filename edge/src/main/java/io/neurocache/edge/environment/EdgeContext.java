@@ -1,0 +1,26 @@
+package io.neurocache.edge.environment;
+
+import io.neurocache.edge.coherence.Cluster;
+import io.neurocache.edge.coherence.ObjectCatalog;
+import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.insight.CacheObserver;
+import io.neurocache.edge.insight.EdgeCounters;
+
+/**
+ * What the parts of an edge get from the node around it, and where they report to.
+ *
+ * @param cluster provides purges and the lease
+ * @param catalog knows which edge has which object
+ */
+public record EdgeContext(
+        EdgeEnvironment environment,
+        Limits limits,
+        Cluster cluster,
+        ObjectCatalog catalog,
+        EdgeCounters counters,
+        CacheObserver observer) {
+
+    public EdgeClock clock() {
+        return environment.clock();
+    }
+}

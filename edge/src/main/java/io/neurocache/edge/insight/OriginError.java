@@ -1,0 +1,21 @@
+package io.neurocache.edge.insight;
+
+/**
+ * The last request for a URL whose origin sent no complete response.
+ *
+ * @param timeMillis when it failed, in milliseconds since 1970
+ * @param upstream the address that was tried last
+ * @param detail what went wrong
+ * @param stage how far it came
+ */
+public record OriginError(long timeMillis, String upstream, String detail, Stage stage) {
+    /** What failed. */
+    public enum Stage {
+        /** There was no connection, which concerns all URLs of the origin. */
+        CONNECTION,
+        /** No response began. */
+        HEAD,
+        /** A response began, but its body did not end. */
+        BODY
+    }
+}

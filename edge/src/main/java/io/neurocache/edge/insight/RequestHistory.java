@@ -1,0 +1,246 @@
+package io.neurocache.edge.insight;
+
+import io.neurocache.edge.coherence.NameHashes;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.RequestRecord;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Storability;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last requests for the {@value #MAX_KEYS} most requested keys, and what their origins sent.
+ *
+ * <p>Hits are counted elsewhere anyway and are added a few times a second ({@link #addHits}), so a
+ * hit does no work for this. All other requests are added when their response begins. So hits may
+ * appear up to a quarter of a second late among them.
+ *
+ * <p>Keys are kept as hashes, in buckets of a few entries. A new key replaces the least requested
+ * one of its bucket. An entry takes about 1 KB at most.
+ *
+ * <p>Safe from any thread. Each call holds the lock of a bucket for a moment.
+ */
+public final class RequestHistory {
+    /** How many keys are kept. */
+    public static final int MAX_KEYS = 5_000;
+
+    /** How many requests are kept for a key. */
+    public static final int MAX_OUTCOMES = 90;
+
+    private static final int BUCKET_KEYS = 8;
+
+    /** After this many requests in a bucket, older ones count half. */
+    private static final int HALVE_AFTER = 1_024;
+
+    private final Bucket[] buckets = new Bucket[MAX_KEYS / BUCKET_KEYS];
+
+    private volatile String lastPage = "";
+
+    /** Creates an empty history. */
+    public RequestHistory() {
+        for (int i = 0; i < buckets.length; i++) {
+            buckets[i] = new Bucket();
+        }
+    }
+
+    private Bucket bucket(long hash) {
+        return buckets[(int) Long.remainderUnsigned(hash, buckets.length)];
+    }
+
+    /**
+     * Adds a visitor's request for content when its response starts, unless {@link #addHits} will.
+     */
+    public void add(RequestRecord request) {
+        Outcome outcome = request.outcome();
+        if (request.isObjectServed() && Outcome.HITS.contains(outcome)) {
+            if (outcome == Outcome.STALE) {
+                addStaleHit(request.key());
+            }
+        } else if (outcome.isOfVisitor() && outcome != Outcome.LOCAL && !request.key().isEmpty()) {
+            add(request.key(), outcome);
+        }
+    }
+
+    void add(String key, Outcome outcome) {
+        if (CacheKey.isPage(key)) {
+            lastPage = key;
+        }
+        long hash = NameHashes.key(key);
+        bucket(hash).add(hash, outcome, 1);
+    }
+
+    /** Adds hits since the last call. They include those of {@link #addStaleHit}. */
+    public void addHits(String key, int count) {
+        long hash = NameHashes.key(key);
+        bucket(hash).addHits(hash, count);
+    }
+
+    /** Adds a request that found an expired response and got it at once. */
+    void addStaleHit(String key) {
+        long hash = NameHashes.key(key);
+        bucket(hash).addStaleHit(hash);
+    }
+
+    /**
+     * Records a response of the origin.
+     *
+     * @param isTypical whether it says something about other requests for the URL. Otherwise it
+     *     does not replace an earlier response
+     */
+    public void responded(String key, OriginResponse response, boolean isTypical) {
+        long hash = NameHashes.key(key);
+        bucket(hash).responded(hash, response, isTypical);
+    }
+
+    /** Records that the last response was not stored after all. */
+    public void notStored(String key, Storability.Reason reason) {
+        long hash = NameHashes.key(key);
+        bucket(hash).notStored(hash, reason);
+    }
+
+    /** Records that the origin sent no response. */
+    public void failed(String key, OriginError error) {
+        long hash = NameHashes.key(key);
+        bucket(hash).failed(hash, error);
+    }
+
+    /** Returns the key of the last page that was not a hit; empty if there was none. */
+    public String lastPage() {
+        return lastPage;
+    }
+
+    /** Returns what is known of a key. */
+    public KeyHistory find(String key) {
+        long hash = NameHashes.key(key);
+        return bucket(hash).find(hash);
+    }
+
+    /** A few keys and their lock. */
+    private static final class Bucket {
+        private final @Nullable Entry[] entries = new @Nullable Entry[BUCKET_KEYS];
+        private int requests;
+
+        synchronized void add(long hash, Outcome outcome, int count) {
+            Entry entry = entry(hash);
+            entry.add(outcome, count);
+            requests += Math.min(count, HALVE_AFTER);
+            if (requests >= HALVE_AFTER) {
+                requests = 0;
+                for (Entry each : entries) {
+                    if (each != null) {
+                        each.requests /= 2;
+                    }
+                }
+            }
+        }
+
+        synchronized void addHits(long hash, int count) {
+            Entry entry = entry(hash);
+            int stale = Math.min(count, entry.staleHits);
+            entry.staleHits -= stale;
+            if (count > stale) {
+                add(hash, Outcome.HIT, count - stale);
+            }
+        }
+
+        synchronized void addStaleHit(long hash) {
+            entry(hash).staleHits++;
+            add(hash, Outcome.STALE, 1);
+        }
+
+        synchronized void responded(long hash, OriginResponse response, boolean isTypical) {
+            Entry entry = entry(hash);
+            if (isTypical || entry.response == null) {
+                entry.response = response;
+            }
+            entry.error = null;
+        }
+
+        synchronized void notStored(long hash, Storability.Reason reason) {
+            OriginResponse last = entry(hash).response;
+            if (last != null) {
+                entry(hash).response =
+                        new OriginResponse(
+                                last.timeMillis(),
+                                last.status(),
+                                last.tookMillis(),
+                                last.upstream(),
+                                reason,
+                                last.fields());
+            }
+        }
+
+        synchronized void failed(long hash, OriginError error) {
+            entry(hash).error = error;
+        }
+
+        synchronized KeyHistory find(long hash) {
+            for (Entry entry : entries) {
+                if (entry != null && entry.hash == hash) {
+                    return new KeyHistory(entry.response, entry.error, entry.outcomes());
+                }
+            }
+            return KeyHistory.NONE;
+        }
+
+        /** Returns the entry of a key. A new one replaces the least requested one. */
+        private Entry entry(long hash) {
+            int least = 0;
+            int fewest = Integer.MAX_VALUE;
+            for (int i = 0; i < entries.length; i++) {
+                Entry entry = entries[i];
+                if (entry != null && entry.hash == hash) {
+                    return entry;
+                }
+                int requested = entry == null ? -1 : entry.requests;
+                if (requested < fewest) {
+                    fewest = requested;
+                    least = i;
+                }
+            }
+            Entry added = new Entry(hash);
+            entries[least] = added;
+            return added;
+        }
+    }
+
+    /** What is known of one key. Guarded by its bucket. */
+    private static final class Entry {
+        private static final Outcome[] OUTCOMES = Outcome.values();
+
+        private final long hash;
+
+        /** The ordinals of the last outcomes, a ring that ends before {@link #next}. */
+        private final byte[] ring = new byte[MAX_OUTCOMES];
+
+        private int next;
+        private int length;
+        private int requests;
+        private int staleHits;
+        private @Nullable OriginResponse response;
+        private @Nullable OriginError error;
+
+        Entry(long hash) {
+            this.hash = hash;
+        }
+
+        @SuppressWarnings("EnumOrdinal") // One byte for each request.
+        void add(Outcome outcome, int count) {
+            requests += Math.min(count, HALVE_AFTER);
+            for (int i = Math.min(count, MAX_OUTCOMES); i > 0; i--) {
+                ring[next] = (byte) outcome.ordinal();
+                next = (next + 1) % MAX_OUTCOMES;
+                length = Math.min(length + 1, MAX_OUTCOMES);
+            }
+        }
+
+        List<Outcome> outcomes() {
+            List<Outcome> outcomes = new ArrayList<>(length);
+            for (int i = length; i > 0; i--) {
+                outcomes.add(OUTCOMES[ring[(next - i + MAX_OUTCOMES) % MAX_OUTCOMES]]);
+            }
+            return outcomes;
+        }
+    }
+}

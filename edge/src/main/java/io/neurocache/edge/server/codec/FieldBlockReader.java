@@ -1,0 +1,116 @@
+package io.neurocache.edge.server.codec;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.AsciiString;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Reads a block of stored field lines, {@code Name: value CRLF} each. Stateless. */
+public final class FieldBlockReader {
+    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length:");
+
+    private FieldBlockReader() {}
+
+    /** Returns the Content-Length in the block: -1 if it is absent, -2 if it is not a number. */
+    public static long contentLength(ByteBuf block) {
+        int end = block.writerIndex();
+        int line = block.readerIndex();
+        while (line < end) {
+            int lf = block.indexOf(line, end, (byte) '\n');
+            int stop = lf < 0 ? end : lf;
+            if (startsWithContentLength(block, line, stop)) {
+                int from = line + CONTENT_LENGTH.length();
+                return parseLength(
+                        block.toString(from, stop - from, StandardCharsets.ISO_8859_1).trim());
+            }
+            line = stop + 1;
+        }
+        return -1;
+    }
+
+    /** Parses a Content-Length (RFC 9110 §8.6); -2 if it is not valid. */
+    public static long parseLength(String value) {
+        int length = value.length();
+        if (length == 0 || length > 18) {
+            return -2;
+        }
+        long result = 0;
+        for (int i = 0; i < length; i++) {
+            char digit = value.charAt(i);
+            if (digit < '0' || digit > '9') {
+                return -2;
+            }
+            result = result * 10 + (digit - '0');
+        }
+        return result;
+    }
+
+    /** Replaces CR, LF and NUL with spaces (RFC 9110 §5.5), because they would split a response. */
+    static String oneLine(String value) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c == '\r' || c == '\n' || c == 0) {
+                return value.replace('\r', ' ').replace('\n', ' ').replace('\0', ' ');
+            }
+        }
+        return value;
+    }
+
+    /**
+     * Returns the lines whose names are not listed. Takes ownership of the block, and returns it
+     * unless a line is left out.
+     */
+    public static ByteBuf without(ByteBuf block, List<String> names) {
+        // Searching a string is several times as fast as reading single bytes of mapped memory.
+        String lines = block.toString(StandardCharsets.ISO_8859_1);
+        int start = block.readerIndex();
+        ByteBuf kept = null;
+        int copied = 0;
+        int next;
+        for (int line = 0; line < lines.length(); line = next) {
+            int lf = lines.indexOf('\n', line);
+            next = lf < 0 ? lines.length() : lf + 1;
+            if (isNamed(lines, line, names)) {
+                kept = kept == null ? block.alloc().buffer(lines.length()) : kept;
+                kept.writeBytes(block, start + copied, line - copied);
+                copied = next;
+            }
+        }
+        if (kept == null) {
+            return block;
+        }
+        kept.writeBytes(block, start + copied, lines.length() - copied);
+        block.release();
+        return kept;
+    }
+
+    private static boolean isNamed(String lines, int line, List<String> names) {
+        for (int index = 0; index < names.size(); index++) {
+            String name = names.get(index);
+            int colon = line + name.length();
+            if (colon < lines.length()
+                    && lines.charAt(colon) == ':'
+                    && lines.regionMatches(true, line, name, 0, name.length())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean startsWithContentLength(ByteBuf block, int line, int stop) {
+        return stop - line >= CONTENT_LENGTH.length() && startsWith(block, line, CONTENT_LENGTH);
+    }
+
+    private static boolean startsWith(ByteBuf block, int line, CharSequence text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (lower(block.getByte(line + i)) != lower((byte) text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int lower(byte c) {
+        return c >= 'A' && c <= 'Z' ? c + 32 : c;
+    }
+}

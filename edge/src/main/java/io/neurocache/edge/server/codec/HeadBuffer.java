@@ -1,0 +1,116 @@
+package io.neurocache.edge.server.codec;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.http.Fields;
+import java.util.Arrays;
+
+/**
+ * Collects the bytes of an HTTP/1.1 head in an array, to copy them to a socket buffer at once:
+ * writing single bytes to a direct buffer is slow. Confined to its event loop; each loop has its
+ * own.
+ */
+public final class HeadBuffer {
+    private static final int INITIAL_BYTES = 2048;
+
+    /** Larger arrays are released after use, because heads of that size are rare. */
+    private static final int MAX_KEPT_BYTES = 64 << 10;
+
+    private static final FastThreadLocal<HeadBuffer> OF_LOOP =
+            new FastThreadLocal<>() {
+                @Override
+                protected HeadBuffer initialValue() {
+                    return new HeadBuffer();
+                }
+            };
+
+    private byte[] bytes = new byte[INITIAL_BYTES];
+    private int length;
+
+    private HeadBuffer() {}
+
+    /** Returns this loop's buffer, empty. It is valid until the next call. */
+    public static HeadBuffer start() {
+        HeadBuffer head = OF_LOOP.get();
+        head.length = 0;
+        if (head.bytes.length > MAX_KEPT_BYTES) {
+            head.bytes = new byte[INITIAL_BYTES];
+        }
+        return head;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    public void copyTo(ByteBuf out) {
+        out.writeBytes(bytes, 0, length);
+    }
+
+    public HeadBuffer add(byte[] more) {
+        reserve(more.length);
+        System.arraycopy(more, 0, bytes, length, more.length);
+        length += more.length;
+        return this;
+    }
+
+    public HeadBuffer add(ByteBuf more) {
+        int size = more.readableBytes();
+        reserve(size);
+        more.getBytes(more.readerIndex(), bytes, length, size);
+        length += size;
+        return this;
+    }
+
+    public HeadBuffer crlf() {
+        reserve(2);
+        bytes[length++] = '\r';
+        bytes[length++] = '\n';
+        return this;
+    }
+
+    /** Adds field lines, without connection-specific ones. */
+    public HeadBuffer add(Fields fields) {
+        for (int i = 0; i < fields.count(); i++) {
+            if (!Http1Head.isConnectionSpecific(fields.name(i))) {
+                add(fields.name(i), fields.value(i));
+            }
+        }
+        return this;
+    }
+
+    /** Adds a field line. */
+    public HeadBuffer add(String name, String value) {
+        text(name);
+        reserve(2);
+        bytes[length++] = ':';
+        bytes[length++] = ' ';
+        text(value);
+        return crlf();
+    }
+
+    /**
+     * Adds text. CR and LF in a value would split the response, so they become spaces (RFC 9110
+     * §5.5). Each char is one byte, as everywhere in a head.
+     */
+    // The deprecated method drops the upper half of each char, which is 0 here.
+    @SuppressWarnings("deprecation")
+    private void text(String text) {
+        int size = text.length();
+        reserve(size);
+        text.getBytes(0, size, bytes, length);
+        for (int i = length; i < length + size; i++) {
+            byte b = bytes[i];
+            if (b == '\r' || b == '\n' || b == 0) {
+                bytes[i] = ' ';
+            }
+        }
+        length += size;
+    }
+
+    private void reserve(int more) {
+        if (bytes.length - length < more) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package io.neurocache.edge.server.codec;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestCheck;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.server.codec.Http1Message.Rejected;
+import io.neurocache.edge.server.limits.ServerLimits;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses an HTTP/1.x request head line by line as bytes arrive, strictly by RFC 9112 §2 to §5.
+ *
+ * <p>Anything that implementations are known to interpret differently is rejected: a lone CR or LF,
+ * a folded line, a space before the colon, tabs in the request line, control characters. Request
+ * smuggling relies on such differences.
+ */
+final class HeadParser {
+    /** Method, two spaces and version. */
+    private static final int MAX_LINE_WITHOUT_TARGET = 64;
+
+    private static final int MAX_METHOD = 32;
+    private static final int MAX_EMPTY_LINES = 2;
+    private static final byte[] HTTP_SLASH = "HTTP/".getBytes(StandardCharsets.ISO_8859_1);
+    private static final FastThreadLocal<byte[]> SCRATCH =
+            new FastThreadLocal<>() {
+                @Override
+                protected byte[] initialValue() {
+                    return new byte[1024];
+                }
+            };
+
+    private static final FastThreadLocal<FieldLineCache<Field>> KNOWN =
+            new FastThreadLocal<>() {
+                @Override
+                protected FieldLineCache<Field> initialValue() {
+                    return new FieldLineCache<>();
+                }
+            };
+
+    /** A field line with valid syntax. */
+    private record Field(String name, String value) {}
+
+    private final ServerLimits limits;
+    private final Fields.Builder fields = Fields.builder();
+    private String method = "";
+    private String target = "";
+    private boolean version11 = true;
+    private int fieldCount;
+    private int emptyLines;
+    private boolean lineSeen;
+    private int headStart;
+    private int lineStart;
+    private int scanned;
+    private @Nullable Rejected rejected;
+
+    HeadParser(ServerLimits limits) {
+        this.limits = limits;
+    }
+
+    /** The result of parsing the bytes received so far. */
+    enum Progress {
+        /** The head is incomplete. */
+        MORE,
+        /** The head is complete and {@link #length} bytes long. */
+        COMPLETE,
+        /** The head is rejected: see {@link #rejected}. */
+        REJECTED
+    }
+
+    /** Resets the parser for the next head. */
+    void reset() {
+        method = "";
+        target = "";
+        version11 = true;
+        fields.clear();
+        fieldCount = 0;
+        emptyLines = 0;
+        lineSeen = false;
+        headStart = 0;
+        lineStart = 0;
+        scanned = 0;
+    }
+
+    /** Parses the bytes from the reader index, which must not change until the head is complete. */
+    Progress parse(ByteBuf in) {
+        int base = in.readerIndex();
+        while (rejected == null) {
+            int from = base + scanned;
+            int lf = in.indexOf(from, in.writerIndex(), (byte) '\n');
+            if (lf < 0) {
+                scanned = in.readableBytes();
+                checkLength(scanned - lineStart);
+                break;
+            }
+            int length = lf - base - lineStart;
+            scanned = lf - base + 1;
+            if (length == 0 || in.getByte(lf - 1) != '\r') {
+                reject(400, "a line ends in LF without CR");
+                break;
+            }
+            checkLength(length - 1);
+            if (rejected == null && line(in, base + lineStart, length - 1)) {
+                return Progress.COMPLETE;
+            }
+            lineStart = scanned;
+        }
+        return rejected == null ? Progress.MORE : Progress.REJECTED;
+    }
+
+    /** Returns the length of the complete head in bytes, including empty lines before it. */
+    int length() {
+        return scanned;
+    }
+
+    /** Returns the number of field lines so far. */
+    int fieldCount() {
+        return fieldCount;
+    }
+
+    /** Returns the length of the empty lines before the head in bytes. */
+    int headStart() {
+        return headStart;
+    }
+
+    /** Returns whether any byte of the request line has arrived. */
+    boolean started() {
+        return lineSeen || scanned > headStart;
+    }
+
+    Rejected rejected() {
+        return Objects.requireNonNull(rejected);
+    }
+
+    String method() {
+        return method;
+    }
+
+    String target() {
+        return target;
+    }
+
+    boolean version11() {
+        return version11;
+    }
+
+    Fields fields() {
+        return fields.build();
+    }
+
+    private void reject(int status, String reason) {
+        rejected = new Rejected(status, reason);
+    }
+
+    private void checkLength(int lineLength) {
+        if (!lineSeen) {
+            if (lineLength > limits.uriBytes() + MAX_LINE_WITHOUT_TARGET) {
+                reject(414, "the request target is too long");
+            }
+        } else if (lineLength > limits.headerBytes()
+                || scanned - headStart > limits.headerBytes() + limits.uriBytes()) {
+            reject(431, "the field section is too large");
+        }
+    }
+
+    /** Parses a line without its CRLF. Returns true if it ends the head. */
+    private boolean line(ByteBuf in, int start, int length) {
+        if (length == 0) {
+            return emptyLine();
+        }
+        byte[] line = SCRATCH.get();
+        if (line.length < length) {
+            line = new byte[Math.max(length, 2 * line.length)];
+            SCRATCH.set(line);
+        }
+        in.getBytes(start, line, 0, length);
+        if (lineSeen) {
+            fieldLine(line, length);
+        } else {
+            lineSeen = true;
+            requestLine(line, length);
+        }
+        return false;
+    }
+
+    /** Handles an empty line. At least one before the request line is ignored (RFC 9112 §2.2). */
+    private boolean emptyLine() {
+        if (lineSeen) {
+            return true;
+        }
+        headStart = scanned;
+        emptyLines++;
+        if (emptyLines > MAX_EMPTY_LINES) {
+            reject(400, "too many empty lines before the request");
+        }
+        return false;
+    }
+
+    private void requestLine(byte[] line, int length) {
+        int methodEnd = 0;
+        while (methodEnd < length && Tokens.isTokenChar(line[methodEnd] & 0xff)) {
+            methodEnd++;
+        }
+        int targetEnd = methodEnd + 1;
+        while (targetEnd < length && Tokens.isVisible(line[targetEnd] & 0xff)) {
+            targetEnd++;
+        }
+        if (methodEnd == 0
+                || targetEnd == methodEnd + 1
+                || targetEnd >= length
+                || line[methodEnd] != ' '
+                || line[targetEnd] != ' ') {
+            reject(400, "the request line is malformed");
+            return;
+        }
+        if (methodEnd > MAX_METHOD) {
+            reject(501, "the method is not supported");
+            return;
+        }
+        method = method(line, methodEnd);
+        target = text(line, methodEnd + 1, targetEnd - methodEnd - 1);
+        if (target.length() > limits.uriBytes()) {
+            reject(414, "the request target is too long");
+            return;
+        }
+        version(line, targetEnd + 1, length - targetEnd - 1);
+    }
+
+    private static String method(byte[] line, int length) {
+        boolean get = length == 3 && line[0] == 'G' && line[1] == 'E' && line[2] == 'T';
+        return get ? "GET" : text(line, 0, length);
+    }
+
+    private void version(byte[] line, int start, int length) {
+        boolean shape =
+                length == 8
+                        && Arrays.equals(line, start, start + 5, HTTP_SLASH, 0, 5)
+                        && isDigit(line[start + 5])
+                        && line[start + 6] == '.'
+                        && isDigit(line[start + 7]);
+        if (!shape) {
+            reject(400, "the request line is malformed");
+        } else if (line[start + 5] != '1') {
+            reject(505, "the HTTP version is not supported");
+        } else {
+            // A higher minor version is treated as the highest supported one (RFC 9112 §2.3).
+            version11 = line[start + 7] != '0';
+        }
+    }
+
+    private static boolean isDigit(byte b) {
+        return b >= '0' && b <= '9';
+    }
+
+    private void fieldLine(byte[] line, int length) {
+        FieldLineCache<Field> known = KNOWN.get();
+        Field field = known.find(line, 0, length);
+        if (field == null) {
+            field = parsed(line, length);
+            if (field == null) {
+                return;
+            }
+            if (!isPersonal(field.name())) {
+                known.add(line, 0, length, field);
+            }
+        }
+        fieldCount++;
+        if (fieldCount > RequestCheck.MAX_FIELD_LINES) {
+            reject(431, "too many fields");
+            return;
+        }
+        fields.add(field.name(), field.value());
+    }
+
+    /**
+     * Returns whether a field holds credentials, which no other client sends and which are not
+     * cached.
+     */
+    private static boolean isPersonal(String name) {
+        return name.equalsIgnoreCase("Cookie")
+                || name.equalsIgnoreCase("Authorization")
+                || name.equalsIgnoreCase("Proxy-Authorization");
+    }
+
+    /** Parses a field line; returns null if it is rejected. */
+    private @Nullable Field parsed(byte[] line, int length) {
+        int nameEnd = 0;
+        while (nameEnd < length && Tokens.isTokenChar(line[nameEnd] & 0xff)) {
+            nameEnd++;
+        }
+        if (nameEnd == 0 || nameEnd == length || line[nameEnd] != ':') {
+            reject(400, "a field line is malformed");
+            return null;
+        }
+        int start = nameEnd + 1;
+        int end = length;
+        while (start < end && Tokens.isBlank(line[start])) {
+            start++;
+        }
+        while (end > start && Tokens.isBlank(line[end - 1])) {
+            end--;
+        }
+        for (int i = start; i < end; i++) {
+            if (!Tokens.isFieldChar(line[i] & 0xff)) {
+                reject(400, "a field value contains a control character");
+                return null;
+            }
+        }
+        return new Field(text(line, 0, nameEnd), text(line, start, end - start));
+    }
+
+    private static String text(byte[] line, int start, int length) {
+        return new String(line, start, length, StandardCharsets.ISO_8859_1);
+    }
+}

@@ -1,0 +1,370 @@
+package io.neurocache.edge.server.codec;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.RequestCheck;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.server.codec.Http1Message.Rejected;
+import io.neurocache.edge.server.codec.Http1Message.Request;
+import io.neurocache.edge.server.limits.MemoryBudget;
+import io.neurocache.edge.server.limits.ServerLimits;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP/1.1 decoder that adds strict parsing to Netty's. {@link HeadParser} reads the heads.
+ * Netty sees only valid heads of requests with a body, to find the end of that body. Confined to
+ * the event loop.
+ *
+ * <p>Nothing is decoded before the connection requests it. Pipelined requests wait as bytes: at
+ * most {@link #MAX_AHEAD_BYTES} plus one read.
+ */
+public final class Http1Decoder extends HttpRequestDecoder {
+    private static final int MAX_AHEAD_BYTES = 64 << 10;
+    private static final int MAX_CHUNK_BYTES = 64 << 10;
+
+    private static final byte LF = '\n';
+
+    /** What the connection is ready for. */
+    public interface Demand {
+        /** Whether the next request may be decoded. */
+        boolean wantsHead();
+
+        /** Whether more of the body may be decoded. */
+        boolean wantsBody();
+    }
+
+    private final Demand demand;
+    private final HeadParser parser;
+    private final String scheme;
+    private final ServerLimits limits;
+    private boolean inBody;
+    private boolean inTrailers;
+
+    /** The length of a line of a chunked body that has no end yet; 0 if no line is incomplete. */
+    private int unfinishedBytes;
+
+    /** How much of that line is known to have no end. */
+    private int scannedBytes;
+
+    private boolean discarding;
+    private boolean decoding;
+    private boolean webSocket;
+
+    /** The size to which Netty's buffer for lines may have grown. It never shrinks. */
+    private int lineBufferBytes;
+
+    /** The field lines that Netty has parsed since a head began or ended. */
+    private int fieldLines;
+
+    private @Nullable ChannelHandlerContext context;
+
+    public Http1Decoder(Demand demand, ServerLimits limits, boolean secure) {
+        super(
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(limits.uriBytes() + 64)
+                        .setMaxHeaderSize(limits.headerBytes() + limits.uriBytes())
+                        .setMaxChunkSize(MAX_CHUNK_BYTES)
+                        .setStrictLineParsing(true)
+                        .setUseRfc9112TransferEncoding(true));
+        this.demand = demand;
+        this.limits = limits;
+        this.scheme = secure ? "https" : "http";
+        this.parser = new HeadParser(limits);
+    }
+
+    /** Continues with bytes that have already arrived, after the demand has increased. */
+    public void resume() throws Exception {
+        ChannelHandlerContext ctx = Objects.requireNonNull(context);
+        ctx.channel().config().setAutoRead(true);
+        if (!decoding) {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    /** Returns the memory that the decoder holds. An incomplete head is in it twice. */
+    public long heldBytes() {
+        long fields = (long) MemoryBudget.FIELD_BYTES * (parser.fieldCount() + fieldLines);
+        return (long) internalBuffer().capacity() + parser.length() + fields + lineBufferBytes;
+    }
+
+    /** Limits the number of trailer fields, which Netty only limits in bytes. */
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        if (++fieldLines > RequestCheck.MAX_FIELD_LINES) {
+            throw new TooLongHttpHeaderException("too many trailer fields");
+        }
+        return super.splitHeaderName(line, start, length);
+    }
+
+    /** Discards all further input. */
+    public void discard() {
+        discarding = true;
+    }
+
+    /** From now on, passes all bytes on as they are. They are no longer HTTP. */
+    public void startWebSocket() {
+        webSocket = true;
+    }
+
+    /** Returns what has been read of a head that is incomplete or was rejected. */
+    public RequestHead unfinishedHead() {
+        Fields fields = parser.fields();
+        String host = Objects.requireNonNullElse(fields.first("Host"), "");
+        return new RequestHead(parser.method(), scheme, host, parser.target(), fields);
+    }
+
+    /** Returns the HTTP version of that head. */
+    public HttpVersion httpVersion() {
+        return parser.version11() ? HttpVersion.HTTP_1_1 : HttpVersion.HTTP_1_0;
+    }
+
+    /** Returns whether a head has started and is incomplete. */
+    public boolean headStarted() {
+        return !inBody && parser.started();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object input) throws Exception {
+        boolean outer = decoding;
+        decoding = true;
+        try {
+            super.channelRead(ctx, input);
+        } finally {
+            decoding = outer;
+        }
+        if (!demand.wantsHead()
+                && !demand.wantsBody()
+                && !discarding
+                && (webSocket || actualReadableBytes() > MAX_AHEAD_BYTES)) {
+            ctx.channel().config().setAutoRead(false);
+        }
+    }
+
+    /**
+     * Prevents the superclass from reading on with autoRead off when a read produced no message.
+     */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if (ctx.channel().config().isAutoRead()) {
+            super.channelReadComplete(ctx);
+        } else {
+            discardSomeReadBytes();
+            ctx.fireChannelReadComplete();
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
+            throws Exception {
+        if (discarding) {
+            in.skipBytes(in.readableBytes());
+        } else if (webSocket) {
+            // Not only on demand: bytes that are still here when the client has finished are lost.
+            out.add(in.readRetainedSlice(in.readableBytes()));
+        } else if (inBody) {
+            if (demand.wantsBody()) {
+                decodeBody(ctx, in, out);
+            }
+        } else if (demand.wantsHead()) {
+            decodeHead(ctx, in, out);
+        }
+    }
+
+    private void decodeBody(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
+            throws Exception {
+        int start = in.readerIndex();
+        // Netty searches a line from its start each time, and copies a value for each fold. Both
+        // would take quadratic time. Only Netty checks the length of the line, so it must get to
+        // see it now and then.
+        if (in.readableBytes() < 2 * unfinishedBytes
+                && in.indexOf(start + scannedBytes, in.writerIndex(), LF) < 0) {
+            scannedBytes = in.readableBytes();
+            return;
+        }
+        if (inTrailers && hasFoldedLine(in)) {
+            LastHttpContent failed = new DefaultLastHttpContent();
+            failed.setDecoderResult(
+                    DecoderResult.failure(new DecoderException("a folded trailer")));
+            discarding = true;
+            in.skipBytes(in.readableBytes());
+            out.add(failed);
+            return;
+        }
+        super.decode(ctx, in, out);
+        unfinishedBytes = out.isEmpty() && in.readerIndex() == start ? in.readableBytes() : 0;
+        scannedBytes = unfinishedBytes;
+        if (out.isEmpty()) {
+            inTrailers |= isLastChunk(in, start);
+        } else if (out.getLast() instanceof LastHttpContent) {
+            inBody = false;
+            inTrailers = false;
+            fieldLines = 0;
+        }
+    }
+
+    /** Returns whether the line that was read from an index has the chunk size 0. */
+    private static boolean isLastChunk(ByteBuf in, int start) {
+        int at = start;
+        while (at < in.readerIndex() && in.getByte(at) == '0') {
+            at++;
+        }
+        return at > start && at < in.readerIndex() && !HexFormat.isHexDigit(in.getByte(at));
+    }
+
+    /** Returns whether a trailer is continued on another line (RFC 9112 §5.2). */
+    private static boolean hasFoldedLine(ByteBuf in) {
+        int line = in.readerIndex();
+        while (line < in.writerIndex()) {
+            if (Tokens.isBlank(in.getByte(line))) {
+                return true;
+            }
+            int end = in.indexOf(line, in.writerIndex(), LF);
+            // An empty line ends the trailers.
+            line = end <= line + 1 ? in.writerIndex() : end + 1;
+        }
+        return false;
+    }
+
+    private void decodeHead(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
+            throws Exception {
+        switch (parser.parse(in)) {
+            case MORE -> {
+                return;
+            }
+            case REJECTED -> {
+                reject(parser.rejected(), in, out);
+                return;
+            }
+            case COMPLETE -> {
+                // Continues below.
+            }
+        }
+        Http1Message message = frame(parser, scheme, limits);
+        switch (message) {
+            case Rejected rejected -> reject(rejected, in, out);
+            case Request request when request.bodyLength() == 0 -> {
+                in.skipBytes(parser.length());
+                out.add(request);
+            }
+            case Request request -> headWithBody(ctx, request, in, out);
+        }
+        if (!discarding) {
+            parser.reset();
+        }
+    }
+
+    private void headWithBody(
+            ChannelHandlerContext ctx, Request request, ByteBuf in, List<Object> out)
+            throws Exception {
+        int headEnd = in.readerIndex() + parser.length();
+        in.skipBytes(parser.headStart());
+        super.decode(ctx, in, out);
+        DecoderResult result =
+                out.size() == 1 && out.getFirst() instanceof HttpRequest seen
+                        ? seen.decoderResult()
+                        : DecoderResult.UNFINISHED;
+        out.clear();
+        if (!result.isSuccess() || in.readerIndex() != headEnd) {
+            reject(new Rejected(400, "the head is malformed"), in, out);
+            return;
+        }
+        // Chunk extensions and trailers may be as long as a head.
+        int lineBytes =
+                request.bodyLength() < 0
+                        ? limits.headerBytes() + limits.uriBytes()
+                        : parser.length();
+        lineBufferBytes = Math.max(lineBufferBytes, 2 * lineBytes);
+        fieldLines = 0;
+        inBody = true;
+        out.add(request);
+    }
+
+    private void reject(Rejected rejected, ByteBuf in, List<Object> out) {
+        discarding = true;
+        in.skipBytes(in.readableBytes());
+        out.add(rejected);
+    }
+
+    /**
+     * Turns a syntactically valid head into a request or a rejection, and evaluates {@code Expect}
+     * and keep-alive (RFC 9110 §10.1.1, RFC 9112 §9.3).
+     */
+    private static Http1Message frame(HeadParser parser, String scheme, ServerLimits limits) {
+        boolean version11 = parser.version11();
+        RequestCheck.Received received =
+                new RequestCheck.Received(
+                        version11 ? HttpVersion.HTTP_1_1 : HttpVersion.HTTP_1_0,
+                        scheme,
+                        parser.method(),
+                        parser.target(),
+                        "",
+                        parser.fields());
+        return switch (RequestCheck.check(received, limits.toRequestLimits())) {
+            case RequestCheck.Rejected(int status, String reason) -> new Rejected(status, reason);
+            case RequestCheck.Accepted accepted -> accepted(accepted, version11);
+        };
+    }
+
+    private static Http1Message accepted(RequestCheck.Accepted accepted, boolean version11) {
+        Fields fields = accepted.head().fields();
+        long length = accepted.contentLength();
+        String expected = version11 ? fields.combined("Expect") : null;
+        if (expected != null && !expected.equalsIgnoreCase("100-continue")) {
+            return new Rejected(417, "the expectation is not supported");
+        }
+        String connection = fields.combined("Connection");
+        List<String> options = connection == null ? List.of() : Tokens.list(connection);
+        return new Request(
+                accepted.head(),
+                version11,
+                length,
+                keepAlive(options, version11),
+                expected != null && length != 0,
+                version11 && length == 0 && isWebSocket(accepted.head(), options));
+    }
+
+    private static boolean keepAlive(List<String> options, boolean version11) {
+        return !containsIgnoreCase(options, "close")
+                && (version11 || containsIgnoreCase(options, "keep-alive"));
+    }
+
+    /**
+     * Returns whether the client requests a WebSocket. Other upgrades are ignored, which RFC 9110
+     * §7.8 allows: h2c would carry requests to the origin that no route has seen.
+     */
+    private static boolean isWebSocket(RequestHead head, List<String> options) {
+        return containsIgnoreCase(options, "upgrade")
+                && head.method().equals("GET")
+                && "websocket".equalsIgnoreCase(head.fields().first("Upgrade"));
+    }
+
+    private static boolean containsIgnoreCase(List<String> options, String name) {
+        for (int i = 0; i < options.size(); i++) {
+            if (options.get(i).equalsIgnoreCase(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,44 @@
+package io.neurocache.edge.server.limits;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.RequestCheck;
+
+/**
+ * Limits on what a client may send or open.
+ *
+ * @param headerBytes maximum size of a request's fields (HTTP/1.1: including the request line); 431
+ * @param uriBytes maximum length of a request target; 414
+ * @param connections maximum number of open TCP connections on all listeners together
+ * @param streams maximum number of concurrent requests on one HTTP/2 or HTTP/3 connection
+ * @param uploadBytesPerSecond minimum rate of a request body that is being received, averaged over
+ *     {@link ServerTimeouts#uploadGrace}
+ * @param memoryBytes the size of the {@link MemoryBudget} of all listeners together
+ */
+public record ServerLimits(
+        int headerBytes,
+        int uriBytes,
+        int connections,
+        int streams,
+        int uploadBytesPerSecond,
+        long memoryBytes) {
+    public ServerLimits {
+        Check.argument(headerBytes >= 1024, "headerBytes must be at least 1024");
+        Check.argument(uriBytes >= 64, "uriBytes must be at least 64");
+        Check.argument(connections >= 1, "connections must be at least 1");
+        Check.argument(streams >= 1, "streams must be at least 1");
+        Check.argument(uploadBytesPerSecond >= 0, "uploadBytesPerSecond must not be negative");
+        Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB");
+    }
+
+    /** Returns the limits for parsing a request head. */
+    public RequestCheck.Limits toRequestLimits() {
+        return new RequestCheck.Limits(uriBytes, headerBytes);
+    }
+
+    /** Returns limits for a server on the public internet, as this JVM can afford them. */
+    public static ServerLimits defaults() {
+        long memory = MemoryBudget.forHeap(Runtime.getRuntime().maxMemory());
+        int connections = MemoryBudget.connectionsFor(memory);
+        return new ServerLimits(32 << 10, 8 << 10, connections, 100, 500, memory);
+    }
+}

@@ -1,0 +1,62 @@
+package io.neurocache.edge.server.limits;
+
+import io.neurocache.base.Check;
+import java.time.Duration;
+
+/**
+ * How long the server waits for a client, and at most for a handler.
+ *
+ * @param header for the first byte of a connection, the TLS handshake, the HTTP/2 preface, and a
+ *     request head from its first byte to its last; 408
+ * @param idle between requests
+ * @param stalledWrite for any progress of a response with pending bytes
+ * @param uploadGrace the period over which the minimum upload rate is averaged
+ * @param silence for any byte of an exchange in either direction, whatever its handler does; 504
+ */
+public record ServerTimeouts(
+        Duration header,
+        Duration idle,
+        Duration stalledWrite,
+        Duration uploadGrace,
+        Duration silence) {
+    /** Checks that all are positive. */
+    public ServerTimeouts {
+        Check.argument(header.isPositive(), "header must be positive");
+        Check.argument(idle.isPositive(), "idle must be positive");
+        Check.argument(stalledWrite.isPositive(), "stalledWrite must be positive");
+        Check.argument(uploadGrace.isPositive(), "uploadGrace must be positive");
+        Check.argument(silence.isPositive(), "silence must be positive");
+    }
+
+    /** Returns timeouts for a server on the public internet. */
+    public static ServerTimeouts defaults() {
+        return new ServerTimeouts(
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(60),
+                Duration.ofSeconds(60),
+                Duration.ofSeconds(10),
+                // Longer than any timeout for an origin, which gives the better error.
+                Duration.ofMinutes(65));
+    }
+
+    /** Returns a copy with another timeout for request heads. */
+    public ServerTimeouts withHeader(Duration timeout) {
+        return new ServerTimeouts(timeout, idle, stalledWrite, uploadGrace, silence);
+    }
+
+    /** Returns a copy with another idle timeout. */
+    public ServerTimeouts withIdle(Duration timeout) {
+        return new ServerTimeouts(header, timeout, stalledWrite, uploadGrace, silence);
+    }
+
+    /**
+     * Returns how often to check deadlines: a fraction of the shortest one, between 20 ms and 1 s.
+     */
+    public Duration sweepPeriod() {
+        long shortest =
+                Math.min(
+                        Math.min(header.toMillis(), Math.min(idle.toMillis(), silence.toMillis())),
+                        Math.min(stalledWrite.toMillis(), uploadGrace.toMillis()));
+        return Duration.ofMillis(Math.clamp(shortest / 8, 20, 1_000));
+    }
+}

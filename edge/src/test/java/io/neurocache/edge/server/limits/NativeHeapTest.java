@@ -1,0 +1,29 @@
+package io.neurocache.edge.server.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.neurocache.slab.OffHeapTable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated
+final class NativeHeapTest {
+    private static final int TABLE_BYTES = 256 << 20;
+
+    /** Half of the table is far more than the JVM's compilers take in that time. */
+    @Test
+    void theTablesOfAGrowingCacheAreNotTakenForMemoryOfQuic() {
+        long before = NativeHeap.usedBytes();
+        assumeTrue(before != 0, "needs glibc 2.33 or later");
+
+        var table = new OffHeapTable(TABLE_BYTES / 4_096);
+        table.putInt(0, 0, 1);
+        long growth = NativeHeap.usedBytes() - before;
+
+        assertTrue(OffHeapTable.totalBytes() >= TABLE_BYTES);
+        assertTrue(growth < TABLE_BYTES / 2, growth + " bytes");
+        assertEquals(1, table.getInt(0, 0));
+    }
+}

@@ -1,0 +1,218 @@
+package io.neurocache.edge.server.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import io.netty.handler.codec.quic.QuicConnectionStats;
+import io.netty.util.concurrent.Future;
+import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who is charged and paused, given the statistics of the QUIC library and the native heap. */
+final class QuicMemoryTest {
+    private static final int MIB = 1 << 20;
+    private static final int CAPACITY_BYTES = 24 * MIB;
+    private static final int WINDOW_BYTES = 64 << 10;
+    private static final int PACKET_BYTES = 1_350;
+    private static final int ACK_BYTES = 45;
+
+    private int writabilityEvents;
+    private long heapBytes = 30 * MIB;
+    private int clients;
+    private final EmbeddedChannel stream =
+            new EmbeddedChannel(
+                    new ChannelInboundHandlerAdapter() {
+                        @Override
+                        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+                            writabilityEvents++;
+                        }
+                    });
+    private final MemoryBudget budget =
+            new MemoryBudget(
+                    new ServerLimits(32 << 10, 8 << 10, 10, 100, 0, 4L * CAPACITY_BYTES),
+                    stream.eventLoop(),
+                    new ServerCounters(),
+                    1);
+    private final QuicMemory memory = new QuicMemory(CAPACITY_BYTES, () -> heapBytes);
+
+    @BeforeEach
+    void receiveTheFirstDatagram() {
+        stream.freezeTime();
+        growBy(0);
+    }
+
+    @Test
+    void aDownloadThatIsSentIsNeverPausedAndCostsItsWindow() {
+        var download = new Connection();
+        download.download(100 * MIB);
+        growBy(40 * MIB);
+
+        assertTrue(download.buffers.mayWrite(stream));
+        assertTrue(budget.usedBytes() <= 4 * WINDOW_BYTES, budget.usedBytes() + " bytes");
+    }
+
+    @Test
+    void outputThatIsNotSentIsChargedAndPausesTheStreamsUntilItIs() {
+        var moved = new Connection();
+        int written = moved.writeUntilPaused();
+        assertTrue(written <= MIB, written + " bytes");
+        assertTrue(budget.usedBytes() >= written);
+
+        pass(1);
+        assertEquals(0, writabilityEvents);
+
+        moved.sentBytes += written;
+        pass(2);
+        assertEquals(1, writabilityEvents);
+        assertTrue(moved.buffers.mayWrite(stream));
+    }
+
+    @Test
+    void canceledOutputIsNoLongerCharged() {
+        var client = new Connection();
+        int written = client.writeUntilPaused();
+        long before = client.buffers.estimatedBytes();
+
+        client.buffers.canceled(written);
+
+        assertTrue(client.buffers.estimatedBytes() < before);
+    }
+
+    @Test
+    void outputThatIsNeverSentPausesForAWhileAndStaysCharged() {
+        var canceled = new Connection();
+        int written = canceled.writeUntilPaused();
+
+        for (int millis = 1; millis <= 1_024; millis *= 2) {
+            assertFalse(canceled.buffers.mayWrite(stream));
+            pass(millis);
+        }
+
+        assertTrue(canceled.buffers.mayWrite(stream));
+        assertTrue(budget.usedBytes() >= written);
+    }
+
+    @Test
+    void aDownloadWhoseFirstBytesAreNeverAcknowledgedLosesAndAnotherDoesNot() {
+        var honest = new Connection();
+        honest.download(200 * MIB);
+        var hostile = new Connection();
+        hostile.download(80 * MIB);
+        hostile.lost = hostile.sent / 3;
+
+        growBy(80 * MIB);
+
+        assertFalse(hostile.share.isOpen());
+        assertTrue(honest.share.isOpen());
+    }
+
+    @Test
+    void aSmallConnectionWithMuchWeightDoesNotShieldALargeOne() {
+        var hostile = new Connection();
+        hostile.download(100 * MIB);
+        var decoy = new Connection();
+        decoy.sent = 1_000;
+
+        growBy(100 * MIB);
+
+        assertFalse(hostile.share.isOpen());
+    }
+
+    @Test
+    void growthThatNoConnectionCanHaveCausedIsChargedToNobody() {
+        var visitor = new Connection();
+        visitor.download(MIB);
+        growBy(500 * MIB);
+
+        visitor.download(100 * MIB);
+        growBy(0);
+
+        assertTrue(visitor.share.isOpen());
+    }
+
+    private void growBy(long bytes) {
+        heapBytes += bytes;
+        memory.received(CAPACITY_BYTES, System.nanoTime());
+    }
+
+    private void pass(long millis) {
+        stream.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+        stream.runPendingTasks();
+    }
+
+    /** Implements those methods of a large interface that a function knows by name. */
+    private static <T> T fake(Class<T> type, Function<String, Object> results) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (_, method, _) -> results.apply(method.getName())));
+    }
+
+    /** The library's side of a connection, each from another address. */
+    private final class Connection {
+        final Share share =
+                budget.openQuic(InetAddress.ofLiteral("192.0.2." + ++clients), () -> {});
+        final QuicBuffers buffers =
+                new QuicBuffers(fake(QuicChannel.class, this::result), share, memory);
+        long sent;
+        long sentBytes;
+        long lost;
+        long received;
+
+        Connection() {
+            memory.add(buffers);
+        }
+
+        void download(int bytes) {
+            for (int done = 0; done < bytes; done += WINDOW_BYTES) {
+                buffers.written(WINDOW_BYTES);
+                sentBytes += WINDOW_BYTES;
+                sent += Math.ceilDiv(WINDOW_BYTES, PACKET_BYTES);
+                received += 10;
+            }
+        }
+
+        int writeUntilPaused() {
+            int written = 0;
+            while (buffers.mayWrite(stream)) {
+                buffers.written(WINDOW_BYTES);
+                written += WINDOW_BYTES;
+            }
+            return written;
+        }
+
+        private Object result(String method) {
+            return switch (method) {
+                case "isOpen" -> true;
+                case "eventLoop" -> stream.eventLoop();
+                case "collectStats" -> statistics(QuicConnectionStats.class);
+                case "collectPathStats" -> statistics(QuicConnectionPathStats.class);
+                case "sent" -> sent;
+                case "sentBytes" -> sentBytes;
+                case "lost" -> lost;
+                case "streamRetransBytes" -> lost * PACKET_BYTES;
+                case "recv" -> received;
+                case "recvBytes" -> received * ACK_BYTES;
+                case "pathsCount" -> 1L;
+                case "cwnd" -> (long) WINDOW_BYTES;
+                default -> throw new UnsupportedOperationException(method);
+            };
+        }
+
+        private Future<?> statistics(Class<?> type) {
+            return stream.eventLoop().newSucceededFuture(fake(type, this::result));
+        }
+    }
+}
