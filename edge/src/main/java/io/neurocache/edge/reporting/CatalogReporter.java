@@ -66,7 +66,7 @@ public final class CatalogReporter implements AutoCloseable {
                         reportableObjects, changed, objectCatalog, cluster, counters, this::wake);
         this.reportVerifier = new ReportVerifier(link);
         this.placementReporter =
-                new PlacementReporter(link, pending::isStaged, reportVerifier, now);
+                new PlacementReporter(link, pending::mayBeListed, reportVerifier, now);
         this.usageReporter = new UsageReporter(link, store.uses(), now);
         this.reconciliation = new Reconciliation(link, now);
         store.slab().addKeyListener(new Notes());

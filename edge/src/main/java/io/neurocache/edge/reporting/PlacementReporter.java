@@ -51,7 +51,7 @@ final class PlacementReporter {
     /**
      * Creates a reporter without changes.
      *
-     * @param isStaged whether an upload of a key is staged
+     * @param isStaged whether the catalog may list a staged upload of a key
      * @param reportVerifier gets the objects that were reported
      */
     PlacementReporter(

@@ -108,7 +108,8 @@ public final class StagedPutResolver implements AutoCloseable {
         List<Staged> batch =
                 all.subList(from, Math.min(all.size(), from + ObjectCatalog.MAX_BATCH));
         // Before the lookup, so that its reply is as of the lease or later.
-        boolean isLeased = cluster.isLeased(cluster.appliedIndex());
+        long seenIndex = cluster.appliedIndex();
+        boolean isLeased = cluster.isLeased(seenIndex);
         long nowNanos = clock.nanoTime();
         catalog.locate(
                 batch.stream().map(Staged::key).distinct().toList(),
@@ -126,6 +127,7 @@ public final class StagedPutResolver implements AutoCloseable {
                                                 != staged.version()) {
                                     long since = unlistedNanos.getOrDefault(staged, nowNanos);
                                     unlisted.put(staged, since);
+                                    staged.setUnlistedIndex(isLeased ? seenIndex : -1);
                                     if (isLeased && nowNanos - since >= DROP_AFTER.toNanos()) {
                                         stagedPuts.drop(staged);
                                     }

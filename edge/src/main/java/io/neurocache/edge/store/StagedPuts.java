@@ -50,6 +50,9 @@ public final class StagedPuts {
         /** Whether it was read since the last purge. After a start, only that shows its commit. */
         private volatile boolean wasRead;
 
+        /** An applied index as of which the catalog did not list it; -1 if none is known. */
+        private volatile long unlistedIndex = -1;
+
         private volatile boolean isAttended;
         private Result result = Result.STAGED;
 
@@ -73,6 +76,10 @@ public final class StagedPuts {
 
         boolean isAttended() {
             return isAttended;
+        }
+
+        void setUnlistedIndex(long index) {
+            unlistedIndex = index;
         }
 
         /** Sets whether a running PUT may still submit its entry, so that it must not time out. */
@@ -155,6 +162,14 @@ public final class StagedPuts {
     /** Returns whether any upload of a key is staged. */
     public boolean isStaged(String key) {
         return byKey.containsKey(key);
+    }
+
+    /**
+     * Returns whether the catalog may list a staged upload of a key, as of the applied index. One
+     * that it did not list can only be listed by a later purge, its own entry.
+     */
+    public boolean mayBeListed(String key) {
+        return of(key).stream().anyMatch(each -> each.lastPurge > each.unlistedIndex);
     }
 
     /** Returns a version of a key; null if it is not staged. */

@@ -139,6 +139,22 @@ class StagedPutsTest {
         assertEquals(0, store.slab().stats().objects());
     }
 
+    /** Otherwise the removal of another version is not reported, and reads wait for it. */
+    @Test
+    void anUploadThatTheCatalogDoesNotListCountsAgainOnlyAfterAPurge() {
+        stage(1, "one");
+        cluster.loseLease(0);
+        pass(SOON);
+        assertTrue(objects.stagedPuts().mayBeListed(KEY));
+
+        cluster.regainLease();
+        pass(SOON);
+        assertFalse(objects.stagedPuts().mayBeListed(KEY));
+
+        commit(1);
+        assertTrue(objects.stagedPuts().mayBeListed(KEY));
+    }
+
     @Test
     void anUploadIsKeptWhileItsPutIsRunning() {
         stage(1, "one").setAttended(true);
