@@ -96,6 +96,10 @@ final class PurgeSweeper implements AutoCloseable {
             sweepNow();
         }
         synchronized (this) {
+            if (purge.target() == Purge.Target.ALL && !purge.isSoft()) {
+                // This sweep frees every object that it visits, so waiting saves nothing.
+                intervalNanos = Math.min(intervalNanos, MIN_INTERVAL_NANOS);
+            }
             unsavedBytes += NAME_OVERHEAD_BYTES;
             for (String name : purge.names()) {
                 unsavedBytes += name.length();

@@ -13,6 +13,7 @@ import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,18 @@ class PurgeSweeperTest {
             assertTrue(rig.edge().storage().usedBytes() < used / 2);
             assertEquals(200, rig.get("/cache/doc/1").statusCode());
             assertEquals(404, rig.get("/cache/doc/2").statusCode());
+        }
+    }
+
+    @Test
+    void aPurgeOfEverythingFreesTheSlabWithinSecondsHoweverManyCameBefore() throws Exception {
+        try (VirtualEdge rig = rig(Routes.NONE)) {
+            for (int i = 0; i < 6; i++) {
+                rig.send("PUT", "/cache/a", "x");
+                rig.cluster().apply(new Purge(Target.ALL, List.of(), false));
+                rig.pass(Duration.ofSeconds(6));
+                assertEquals(0, rig.edge().storage().objects());
+            }
         }
     }
 

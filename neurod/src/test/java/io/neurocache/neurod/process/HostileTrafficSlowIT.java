@@ -3,7 +3,6 @@ package io.neurocache.neurod.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -131,7 +130,7 @@ class HostileTrafficSlowIT {
             node.awaitMetric("fills", 0);
             assertEquals(200, node.post("/purge", "{\"all\":true}").statusCode());
             // Slow readers hold what they read until they are disconnected.
-            node.awaitMetric("used_bytes", 0, ServerTimeouts.defaults().stalledWrite());
+            node.awaitMetric("used_bytes", 0);
             all.add(Held.by(node));
         }
         return all;

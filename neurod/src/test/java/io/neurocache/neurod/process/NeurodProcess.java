@@ -161,14 +161,10 @@ final class NeurodProcess implements AutoCloseable {
 
     /** Waits for a condition. Fails with the log after a deadline. */
     void await(BooleanSupplier condition, String what) {
-        await(condition, what, DEADLINE);
-    }
-
-    private void await(BooleanSupplier condition, String what, Duration deadline) {
-        long end = System.nanoTime() + deadline.toNanos();
+        long end = System.nanoTime() + DEADLINE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                fail("timeout after " + deadline + ": " + what + "; the log:\n" + log());
+                fail("timeout after " + DEADLINE + ": " + what + "; the log:\n" + log());
             }
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
         }
@@ -278,11 +274,6 @@ final class NeurodProcess implements AutoCloseable {
     /** Waits until a metric has this value, or fails with the log. */
     void awaitMetric(String name, long value) {
         await(() -> has(name, value), name + " is " + value);
-    }
-
-    /** Waits for a value that the node reaches only after one of its own timeouts. */
-    void awaitMetric(String name, long value, Duration timeout) {
-        await(() -> has(name, value), name + " is " + value, timeout.plus(DEADLINE));
     }
 
     private boolean has(String name, long value) {
