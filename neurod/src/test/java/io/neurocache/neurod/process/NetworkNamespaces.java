@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A network namespace for each node, connected by a bridge, so that nodes can be disconnected from
@@ -16,14 +18,20 @@ import java.util.concurrent.TimeUnit;
  */
 final class NetworkNamespaces implements Ground, AutoCloseable {
     /** Reserved for benchmarks by RFC 2544, so no real network uses it. */
-    private static final String PREFIX = "198.18.77.";
+    private static final String PREFIX = "198.18.";
+
+    private static final AtomicInteger CREATED = new AtomicInteger();
 
     private static final String NONE = "02:00:00:00:00:99";
     private static final int OUTSIDE = 254;
     private static final int SECONDS = 10;
 
     private final int nodes;
-    private final String name = "nc" + ProcessHandle.current().pid();
+
+    /** Tests run side by side, and the kernel removes a namespace some time after its last use. */
+    private final int number = CREATED.getAndIncrement();
+
+    private final String name = "nc" + ProcessHandle.current().pid() + "n" + number;
 
     private NetworkNamespaces(int nodes) {
         this.nodes = nodes;
@@ -31,7 +39,7 @@ final class NetworkNamespaces implements Ground, AutoCloseable {
 
     /** Whether this machine and user can create network namespaces. */
     static boolean areAllowed() throws IOException {
-        String probe = "ncprobe" + ProcessHandle.current().pid();
+        String probe = "ncprobe" + UUID.randomUUID();
         try {
             if (exitCode(List.of("ip", "netns", "add", probe)) != 0) {
                 return false;
@@ -60,7 +68,7 @@ final class NetworkNamespaces implements Ground, AutoCloseable {
 
     private void makeAll() throws IOException {
         ip("link", "add", name, "type", "bridge");
-        ip("addr", "add", PREFIX + OUTSIDE + "/24", "dev", name);
+        ip("addr", "add", outside() + "/24", "dev", name);
         ip("link", "set", name, "up");
         for (int node = 0; node < nodes; node++) {
             String namespace = namespace(node);
@@ -76,12 +84,12 @@ final class NetworkNamespaces implements Ground, AutoCloseable {
 
     /** Returns the address of this machine as seen by the nodes. */
     String outside() {
-        return PREFIX + OUTSIDE;
+        return PREFIX + number + "." + OUTSIDE;
     }
 
     @Override
     public String host(int node) {
-        return PREFIX + (node + 1);
+        return PREFIX + number + "." + (node + 1);
     }
 
     @Override
