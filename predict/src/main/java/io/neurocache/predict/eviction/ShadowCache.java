@@ -1,16 +1,17 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.base.Check;
 import io.neurocache.slab.OffHeapTable;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache simulation without contents, for a sample of the keys and a proportional share of the
- * capacity. It shows how many hits a policy would have had (Waldspurger, Garthwaite, Saemundsson,
- * Ahmad, "Cache modeling and optimization using miniature simulations", USENIX ATC 2017). An object
- * larger than the shadow's capacity is always a miss.
+ * A cache simulation without contents. It shows how many hits a policy would have had, also for a
+ * sample of the keys and a proportional share of the capacity (Waldspurger, Garthwaite,
+ * Saemundsson, Ahmad, "Cache modeling and optimization using miniature simulations", USENIX ATC
+ * 2017). An object larger than the shadow's capacity is always a miss.
  */
-final class ShadowCache {
+public final class ShadowCache {
     private final Policy policy;
     private final HashIndex index = new HashIndex();
     private final OffHeapTable bytesOf = new OffHeapTable(Long.BYTES);
@@ -24,7 +25,8 @@ final class ShadowCache {
     private long used;
     private long capacity;
 
-    ShadowCache(Policy policy, long capacity) {
+    /** Creates an empty cache, with a policy of the same capacity. */
+    public ShadowCache(Policy policy, long capacity) {
         this.policy = policy;
         this.capacity = capacity;
     }
@@ -35,7 +37,7 @@ final class ShadowCache {
     }
 
     /** Simulates a request and returns whether it is a hit. */
-    boolean request(long hash, long bytes, float cost, int group) {
+    public boolean request(long hash, long bytes, float cost, int group) {
         int id = index.find(hash);
         if (id != HashIndex.NONE) {
             policy.hit(id);
@@ -53,7 +55,7 @@ final class ShadowCache {
     }
 
     /** Returns whether an object is cached. */
-    boolean holds(long hash) {
+    public boolean holds(long hash) {
         return index.find(hash) != HashIndex.NONE;
     }
 
@@ -81,7 +83,9 @@ final class ShadowCache {
 
     private void makeRoom(long bytes) {
         while (used + bytes > capacity) {
-            remove(policy.victim());
+            int victim = policy.victim();
+            Check.invariant(bytesOf.getLong(victim, 0) > 0, "the victim is not cached: id", victim);
+            remove(victim);
         }
     }
 

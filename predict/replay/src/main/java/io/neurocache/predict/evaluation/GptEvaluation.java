@@ -1,8 +1,9 @@
 package io.neurocache.predict.evaluation;
 
+import static io.neurocache.predict.evaluation.Accuracy.Moment.AFTER_SERVING;
+
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
-import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerConfig;
 import io.neurocache.predict.trace.Trace;
 import java.util.List;
@@ -33,18 +34,16 @@ public record GptEvaluation(int steps, double without, double with, Comparison c
      */
     public static GptEvaluation of(Trace trace, RankerConfig config, ModelFile model)
             throws ModelException {
-        Accuracy.Moment served = Accuracy.Moment.AFTER_SERVING;
+
         try (GptReplay gpt = new GptReplay(List.of(model))) {
             long after = gpt.start();
-            StepResults ranker =
-                    StepResults.of(new RankerPredictor(new Ranker(config)), trace, served, after);
-            StepResults mixed =
-                    StepResults.of(new MixedPredictor(gpt, config), trace, served, after);
+            Accuracy ranker = Accuracy.of(new RankerPredictor(config), trace, AFTER_SERVING, after);
+            Accuracy mixed = Accuracy.of(gpt.mixedWithRanker(config), trace, AFTER_SERVING, after);
             return new GptEvaluation(
-                    ranker.accuracy().steps(),
-                    ranker.accuracy().top1(),
-                    mixed.accuracy().top1(),
-                    mixed.compareFirst(ranker));
+                    ranker.steps(),
+                    ranker.top1(),
+                    mixed.top1(),
+                    Comparison.of(mixed.first(), ranker.first()));
         }
     }
 

@@ -1,26 +1,27 @@
 package io.neurocache.predict.evaluation;
 
 import io.neurocache.predict.nextkey.Ranker;
+import io.neurocache.predict.nextkey.RankerConfig;
 import io.neurocache.predict.nextkey.Ranking;
 import io.neurocache.predict.nextkey.ResourceKind;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** Adapts a {@link Ranker} for evaluation. Confined to one thread. */
-public final class RankerPredictor implements Predictor {
-    private final Ranker ranker;
-    private final Consumer<String> onRequest;
-
-    /** Creates a predictor that uses a ranker. */
-    public RankerPredictor(Ranker ranker) {
-        this(ranker, _ -> {});
+/**
+ * Adapts a {@link Ranker} for evaluation.
+ *
+ * @param source gets each request after the ranker, which may have to repeat the ranking that it
+ *     learns from, with the candidates that its sources had before
+ */
+record RankerPredictor(Ranker ranker, Source source) implements Predictor {
+    /** Feeds one of the ranker's sources of candidates. */
+    interface Source {
+        void learn(long client, long seconds, String key);
     }
 
-    /** Also calls a listener with each key before the ranker learns it, for its source of links. */
-    public RankerPredictor(Ranker ranker, Consumer<String> onRequest) {
-        this.ranker = ranker;
-        this.onRequest = onRequest;
+    /** Creates a predictor without other sources. */
+    RankerPredictor(RankerConfig config) {
+        this(new Ranker(config, List.of()), (_, _, _) -> {});
     }
 
     @Override
@@ -29,18 +30,14 @@ public final class RankerPredictor implements Predictor {
     }
 
     @Override
-    public List<PredictedKey> rank(long client, long seconds, int limit) {
+    public List<String> rank(long client, long seconds, int limit) {
         Ranking ranking = ranker.rank(client);
-        List<PredictedKey> guesses = new ArrayList<>();
-        for (int rank = 0; rank < Math.min(ranking.size(), limit); rank++) {
-            guesses.add(new PredictedKey(ranking.key(rank), ranking.probability(rank)));
-        }
-        return guesses;
+        return IntStream.range(0, Math.min(ranking.size(), limit)).mapToObj(ranking::key).toList();
     }
 
     @Override
     public void learn(long client, long seconds, String key) {
-        onRequest.accept(key);
         ranker.learn(client, seconds, key, ResourceKind.ofKey(key));
+        source.learn(client, seconds, key);
     }
 }

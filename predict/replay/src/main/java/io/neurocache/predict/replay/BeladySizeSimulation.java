@@ -1,7 +1,9 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.predict.trace.Trace;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -19,32 +21,33 @@ final class BeladySizeSimulation implements Simulation {
     private static final int SAMPLE = 512;
 
     private final Trace trace;
-    private final NextUse nextUse;
+    private final int[] nextUses;
     private final long capacity;
     private final SplittableRandom random;
     private final int[] nextOf;
     private final int[] indexOf;
-    private int[] cached = new int[1 << 10];
+    private final int[] cached;
     private int count;
-    private int[] victims = new int[16];
+
     private long used;
     private int now = -1;
 
-    BeladySizeSimulation(Trace trace, NextUse nextUse, long capacity, long seed) {
+    BeladySizeSimulation(Trace trace, int[] nextUses, long capacity, long seed) {
         this.trace = trace;
-        this.nextUse = nextUse;
+        this.nextUses = nextUses;
         this.capacity = capacity;
         random = new SplittableRandom(seed);
         nextOf = new int[trace.keys()];
         indexOf = new int[trace.keys()];
+        cached = new int[trace.keys()];
         Arrays.fill(indexOf, ABSENT);
     }
 
     @Override
     public boolean request(int key) {
-        nextOf[key] = nextUse.after(++now);
+        nextOf[key] = nextUses[++now];
         boolean hit = indexOf[key] != ABSENT;
-        if (nextOf[key] == NextUse.NEVER) {
+        if (nextOf[key] == BeladySimulation.NEVER) {
             if (hit) {
                 remove(key);
             }
@@ -57,21 +60,15 @@ final class BeladySizeSimulation implements Simulation {
     /** Stores an object in place of worse ones, unless it would be evicted itself. */
     private void store(int key) {
         add(key);
-        int victimCount = 0;
+        List<Integer> victims = new ArrayList<>();
         while (used > capacity) {
             int worst = worst();
             remove(worst);
             if (worst == key) {
-                for (int i = 0; i < victimCount; i++) {
-                    add(victims[i]);
-                }
+                victims.forEach(this::add);
                 return;
             }
-            victims =
-                    victimCount < victims.length
-                            ? victims
-                            : Arrays.copyOf(victims, victimCount * 2);
-            victims[victimCount++] = worst;
+            victims.add(worst);
         }
     }
 
@@ -91,7 +88,7 @@ final class BeladySizeSimulation implements Simulation {
     }
 
     private void add(int key) {
-        cached = count < cached.length ? cached : Arrays.copyOf(cached, count * 2);
+
         indexOf[key] = count;
         cached[count++] = key;
         used += trace.size(key);

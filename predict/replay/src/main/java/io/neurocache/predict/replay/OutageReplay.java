@@ -4,8 +4,8 @@ import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.model.WeightSchedule;
-import io.neurocache.predict.record.AccessRecord;
 import io.neurocache.predict.record.AccessRecord.ResponseKind;
 import io.neurocache.predict.record.SampledRecorder;
 import io.neurocache.predict.trace.Trace;
@@ -206,7 +206,7 @@ public final class OutageReplay {
                             // The clock of the node may have been set back.
                             long seconds = Math.max(latest.getFirst(), access.millis() / 1_000);
                             latest.set(0, seconds);
-                            trace.add(seconds, "", access.key(), size(access));
+                            trace.add(seconds, "", access.key(), access.bytes());
                             if (access.kind() != ResponseKind.HIT) {
                                 attempts.computeIfAbsent(
                                                 directoryOf(access.key()), _ -> new Attempts())
@@ -224,10 +224,6 @@ public final class OutageReplay {
                             + " days, so the clock was wrong or a file is damaged; delete it");
         }
         return new OutageReplay(requests, halvings, attempts);
-    }
-
-    private static long size(AccessRecord access) {
-        return access.bytes() == AccessRecord.UNKNOWN_BYTES ? TraceBuilder.NO_SIZE : access.bytes();
     }
 
     private int slotOf(int request) {
@@ -261,9 +257,8 @@ public final class OutageReplay {
         long capacity = Math.max(1, slabBytes >> halvings);
         GroupWeights groupWeights = new GroupWeights();
         PolicyConfig config = new PolicyConfig(capacity, Objective.HITS, seed, groupWeights);
-        PolicySimulation cache =
-                new PolicySimulation(
-                        trace, kind.create(config), capacity, _ -> 1, key -> groups[key]);
+        ShadowCache contents = new ShadowCache(kind.create(config), capacity);
+        PolicySimulation cache = new PolicySimulation(trace, contents, _ -> 1, key -> groups[key]);
         int[] misses = new int[to - from];
         int[] failed = new int[to - from];
         for (int slot = from; slot < to; slot++) {

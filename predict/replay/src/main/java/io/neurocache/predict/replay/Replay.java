@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -54,18 +55,20 @@ public final class Replay {
             return OK;
         } catch (IOException e) {
             progress.accept("");
-            err.println("replay: " + message(e));
-            return FAILED;
+            return failed(e, err);
         }
     }
 
-    static String message(IOException e) {
-        return e.getMessage()
-                + switch (e) {
+    /** Prints an error and returns the exit code. */
+    static int failed(IOException e, PrintStream err) {
+        String problem =
+                switch (e) {
                     case NoSuchFileException _ -> " does not exist";
                     case AccessDeniedException _ -> " cannot be read by this user";
                     default -> "";
                 };
+        err.println("replay: " + e.getMessage() + problem);
+        return FAILED;
     }
 
     private void run() throws IOException {
@@ -76,7 +79,8 @@ public final class Replay {
             rows.addAll(rows(trace));
         }
         if (options.output() != ReplayOutput.TABLE) {
-            ReplayReport.write(options.output(), rows, out);
+            List<List<String>> cells = rows.stream().map(ReplayRow::cells).toList();
+            TableWriter.write(options.output(), ReplayRow.HEADER, cells, out);
         }
         Optional<Path> plot = options.plot();
         if (plot.isPresent()) {
@@ -129,19 +133,13 @@ public final class Replay {
     private record Run(CacheSize size, ReplayPolicy policy) {}
 
     private ReplayRow best(Trace trace, Run run) {
-        ReplayRow best = null;
+
         long capacity = run.size().capacity(trace);
         long simulated = Math.max(1, (long) (capacity * trace.sampling()));
-        for (Simulation simulation : run.policy().simulations(trace, simulated, options)) {
-            ReplayRow row = row(trace, run, capacity, simulation);
-            if (best == null || row.saved() > best.saved()) {
-                best = row;
-            }
-        }
-        if (best == null) {
-            throw new IllegalStateException("no simulation of " + run.policy().label());
-        }
-        return best;
+        return run.policy().simulations(trace, simulated, options).stream()
+                .map(simulation -> row(trace, run, capacity, simulation))
+                .max(Comparator.comparingDouble(ReplayRow::saved))
+                .orElseThrow();
     }
 
     private ReplayRow row(Trace trace, Run run, long capacity, Simulation simulation) {

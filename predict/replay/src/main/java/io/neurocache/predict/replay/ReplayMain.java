@@ -1,8 +1,6 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.evaluation.GptReport;
 import io.neurocache.predict.evaluation.NextKeyReport;
-import io.neurocache.predict.evaluation.PrefetchReport;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.model.WeightSchedule;
 import io.neurocache.predict.nextkey.RankerConfig;
@@ -132,7 +130,7 @@ public final class ReplayMain {
 
     @Option(
             names = "--predict",
-            description = "Evaluate the prediction and prefetching of the next object instead.")
+            description = "Evaluate the prediction of the next object instead.")
     boolean isPredict;
 
     @Option(
@@ -183,10 +181,12 @@ public final class ReplayMain {
             return invalidUsage(err, reword(e));
         } catch (IllegalArgumentException e) {
             return invalidUsage(err, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            return Replay.failed(e, err);
         }
     }
 
-    private int replay(PrintStream out, PrintStream err) {
+    private int replay(PrintStream out, PrintStream err) throws IOException {
         List<CacheSize> cacheSizes =
                 sizes.isEmpty()
                         ? List.of()
@@ -205,92 +205,54 @@ public final class ReplayMain {
         if (schedule != null) {
             return agent(options, schedule, out, err);
         }
-        if (!isPredict) {
-            return Replay.run(options, out, err, new ProgressLine(err));
-        }
-        return models.isEmpty() ? predict(options, out, err) : gpt(options, models, out, err);
+        return isPredict ? predict(out, err) : Replay.run(options, out, err, new ProgressLine(err));
     }
 
     /** Reports what the eviction agent of a node saves. */
-    private static int agent(
-            ReplayOptions options, Path schedule, PrintStream out, PrintStream err) {
+    private static int agent(ReplayOptions options, Path schedule, PrintStream out, PrintStream err)
+            throws IOException {
         if (options.files().size() != 1
                 || options.sizes().size() != 1
                 || !(options.sizes().getFirst() instanceof CacheSize.Bytes(long slabBytes))) {
             throw new IllegalArgumentException(
                     "--schedule requires the directory week/ of a node, and its --sizes 8GiB");
         }
-        try {
-            OutageReplay replay = OutageReplay.read(options.files().getFirst());
-            if (replay.requests() == 0) {
-                throw new IOException(options.files().getFirst() + " has no requests");
-            }
-            if (Files.notExists(schedule)) {
-                throw new IOException(
-                        schedule + " does not exist: the agent was not trained, or does not win");
-            }
-            WeightSchedule weights = WeightSchedule.parse(Files.readString(schedule));
-            err.printf("replaying %,d requests%n", replay.requests());
-            TableWriter.write(
-                    options.output(),
-                    OutageComparison.HEADER,
-                    OutageComparison.of(replay, weights, slabBytes).table(),
-                    out);
-            return Replay.OK;
-        } catch (IOException e) {
-            err.println("replay: " + Replay.message(e));
-            return Replay.FAILED;
+        OutageReplay replay = OutageReplay.read(options.files().getFirst());
+        if (replay.requests() == 0) {
+            throw new IOException(options.files().getFirst() + " has no requests");
         }
-    }
-
-    /** Reports how well the next object is predicted, and what prefetching it gains. */
-    private static int predict(ReplayOptions options, PrintStream out, PrintStream err) {
-        List<List<String>> models = new ArrayList<>();
-        List<List<String>> rules = new ArrayList<>();
-        try {
-            for (Path file : options.files()) {
-                Trace trace = TraceReader.read(file);
-                err.println(trace.name() + ": " + trace.requests() + " requests");
-                models.addAll(NextKeyReport.rows(trace, RankerConfig.DEFAULT));
-                rules.addAll(PrefetchReport.rows(trace, RankerConfig.DEFAULT));
-            }
-        } catch (IOException e) {
-            err.println("replay: " + e.getMessage());
-            return Replay.FAILED;
+        if (Files.notExists(schedule)) {
+            throw new IOException(
+                    schedule + " does not exist: the agent was not trained, or does not win");
         }
-        boolean isJson = options.output() == ReplayOutput.JSON;
-        out.print(isJson ? "{\"next_keys\":" : "");
-        TableWriter.write(options.output(), NextKeyReport.HEADER, models, out);
-        out.print(isJson ? ",\"prefetches\":" : System.lineSeparator());
-        TableWriter.write(options.output(), PrefetchReport.HEADER, rules, out);
-        out.print(isJson ? "}" + System.lineSeparator() : "");
+        WeightSchedule weights = WeightSchedule.parse(Files.readString(schedule));
+        err.printf("replaying %,d requests%n", replay.requests());
+        TableWriter.write(
+                options.output(),
+                OutageComparison.HEADER,
+                OutageComparison.of(replay, weights, slabBytes).table(),
+                out);
         return Replay.OK;
     }
 
-    /** Reports what GPT-2 models add to the ranker, on requests after their training. */
-    private static int gpt(
-            ReplayOptions options, List<Path> models, PrintStream out, PrintStream err) {
-        if (!OrtLibrary.isInstalled()) {
+    /** Reports how well the next object is predicted, and what GPT-2 models add. */
+    private int predict(PrintStream out, PrintStream err) throws IOException {
+        if (!models.isEmpty() && !OrtLibrary.isInstalled()) {
             err.println("error: GPT-2 is not installed");
             err.println("hint: run neurod add gpt");
             return Replay.FAILED;
         }
-        List<List<String>> rows = new ArrayList<>();
-        try {
-            List<ModelFile> files = new ArrayList<>();
-            for (Path model : models) {
-                files.add(ModelFile.read(model));
-            }
-            for (Path file : options.files()) {
-                Trace trace = TraceReader.read(file);
-                err.println(trace.name() + ": " + trace.requests() + " requests");
-                rows.addAll(GptReport.rows(trace, RankerConfig.DEFAULT, files));
-            }
-        } catch (IOException e) {
-            err.println("replay: " + e.getMessage());
-            return Replay.FAILED;
+        List<ModelFile> modelFiles = new ArrayList<>();
+        for (Path model : models) {
+            modelFiles.add(ModelFile.read(model));
         }
-        TableWriter.write(options.output(), GptReport.HEADER, rows, out);
+        List<List<String>> rows = new ArrayList<>();
+        for (Path file : files) {
+            Trace trace = TraceReader.read(file);
+            err.println(trace.name() + ": " + trace.requests() + " requests");
+            rows.addAll(NextKeyReport.rows(trace, RankerConfig.DEFAULT, modelFiles));
+        }
+        TableWriter.write(output, NextKeyReport.HEADER, rows, out);
         return Replay.OK;
     }
 

@@ -1,5 +1,7 @@
 package io.neurocache.predict.replay;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.trace.Trace;
@@ -77,7 +79,10 @@ public sealed interface ReplayPolicy {
         }
     }
 
-    /** The Caffeine library, whose policy is W-TinyLFU. */
+    /**
+     * The Caffeine library, whose policy is W-TinyLFU. Its random generator cannot be seeded, so
+     * this is the only policy whose results vary slightly between runs.
+     */
     record CaffeineReference() implements ReplayPolicy {
         @Override
         public String label() {
@@ -86,7 +91,19 @@ public sealed interface ReplayPolicy {
 
         @Override
         public List<Simulation> simulations(Trace trace, long capacity, ReplayOptions options) {
-            return List.of(new CaffeineSimulation(trace, capacity));
+            Cache<Integer, Integer> cache =
+                    Caffeine.newBuilder()
+                            .executor(Runnable::run)
+                            .maximumWeight(capacity)
+                            .weigher((Integer key, Integer bytes) -> bytes)
+                            .build();
+            return List.of(key -> {
+                boolean isHit = cache.getIfPresent(key) != null;
+                if (!isHit) {
+                    cache.put(key, (int) Math.min(trace.size(key), Integer.MAX_VALUE));
+                }
+                return isHit;
+            });
         }
     }
 
@@ -99,12 +116,12 @@ public sealed interface ReplayPolicy {
 
         @Override
         public List<Simulation> simulations(Trace trace, long capacity, ReplayOptions options) {
-            NextUse nextUse = new NextUse(trace);
-            Simulation farthest = new BeladySimulation(trace, nextUse, capacity);
+            int[] nextUses = BeladySimulation.nextUses(trace);
+            Simulation farthest = new BeladySimulation(trace, nextUses, capacity);
             return trace.sized()
                     ? List.of(
                             farthest,
-                            new BeladySizeSimulation(trace, nextUse, capacity, options.seed()))
+                            new BeladySizeSimulation(trace, nextUses, capacity, options.seed()))
                     : List.of(farthest);
         }
     }

@@ -1,5 +1,8 @@
 package io.neurocache.predict.replay;
 
+import java.util.List;
+import java.util.Locale;
+
 /**
  * The result of one policy with one size on one trace.
  *
@@ -24,4 +27,36 @@ record ReplayRow(
         double byteHit,
         double saved,
         double monthlyCost,
-        double nanosPerRequest) {}
+        double nanosPerRequest) {
+    /** The column names of {@link #cells}. */
+    static final List<String> HEADER =
+            List.of(
+                    "trace",
+                    "policy",
+                    "fraction",
+                    "capacity",
+                    "object_hit",
+                    "byte_hit",
+                    "saved",
+                    "monthly_cost",
+                    "ns_per_request");
+
+    /** Returns the result as text, for programs. */
+    List<String> cells() {
+        return List.of(
+                trace,
+                policy.label(),
+                // Six digits without trailing zeros, such as 0.001.
+                format("%.6f", fraction).replaceFirst("\\.?0+$", ""),
+                Long.toString(capacity),
+                format("%.6f", objectHit),
+                format("%.6f", byteHit),
+                format("%.6f", saved),
+                Double.isNaN(monthlyCost) ? "" : format("%.2f", monthlyCost),
+                format("%.1f", nanosPerRequest));
+    }
+
+    private static String format(String format, double value) {
+        return String.format(Locale.ROOT, format, value);
+    }
+}

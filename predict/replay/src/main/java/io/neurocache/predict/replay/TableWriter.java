@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
@@ -55,11 +56,7 @@ public final class TableWriter {
     }
 
     private static void csv(List<String> cells, PrintStream out) {
-        StringBuilder line = new StringBuilder();
-        for (String cell : cells) {
-            line.append(line.isEmpty() ? "" : ",").append(quotedCsv(cell));
-        }
-        out.print(line + "\r\n");
+        out.print(String.join(",", cells.stream().map(TableWriter::quotedCsv).toList()) + "\r\n");
     }
 
     private static void json(List<String> header, List<List<String>> rows, PrintStream out) {
@@ -90,17 +87,6 @@ public final class TableWriter {
     }
 
     private static String quotedJson(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c < ' ') {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
     }
 }

@@ -1,29 +1,45 @@
 package io.neurocache.predict.trace;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.neurocache.predict.accesslog.LogEntry;
 import java.io.IOException;
-import java.util.Arrays;
+import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads CSV files with the columns {@code time,client,key,size}.
+ * Reads CSV files (RFC 4180) with the columns {@code time,client,key,size}.
  *
  * <p>A header may name the columns in any order; only {@code key} is required. Without a header,
  * the file must have these four. All fields except the key may be empty, if the time, client or
- * size is unknown. The first invalid line is an error.
+ * size is unknown. Lines may end in CR LF or LF, and empty ones are skipped. The first invalid line
+ * is an error.
  */
 final class CsvTrace {
     private static final List<String> COLUMNS = List.of("time", "client", "key", "size");
-    private static final int ABSENT = -1;
+    private static final int END = -1;
 
-    private final CsvRecords records;
-    private final TraceBuilder trace;
+    /** Far more than any server allows for a request line. */
+    private static final int MAX_RECORD_BYTES = 1 << 20;
 
-    private final int[] fieldOf = {0, 1, 2, 3};
-    private int fields = COLUMNS.size();
+    private final String name;
+    private final InputStream in;
 
-    CsvTrace(CsvRecords records, TraceBuilder trace) {
-        this.records = records;
-        this.trace = trace;
+    /** The fields of the current record, in ISO 8859-1, which preserves every byte. */
+    private final List<String> fields = new ArrayList<>();
+
+    /** The byte after those that were consumed, or {@link #END}. */
+    private int next;
+
+    private long line = 1;
+    private long recordLine;
+    private int recordBytes;
+
+    /** Creates a reader of a buffered stream. */
+    CsvTrace(String name, InputStream in) {
+        this.name = name;
+        this.in = in;
     }
 
     /** Returns whether a first line is a header with a key column, or has four valid fields. */
@@ -35,72 +51,105 @@ final class CsvTrace {
                         && fields.get(3).matches("[0-9]*"));
     }
 
-    void read() throws IOException {
-        if (!records.next()) {
-            return;
+    void readInto(TraceBuilder trace) throws IOException {
+        next = in.read();
+        boolean hasRecord = readRecord();
+        List<String> header = COLUMNS;
+        if (fields.contains("key")) {
+            header = List.copyOf(fields);
+            hasRecord = readRecord();
         }
-        if (!header()) {
-            row();
-        }
-        while (records.next()) {
-            row();
-        }
-    }
-
-    private boolean header() throws TraceException {
-        int[] found = new int[COLUMNS.size()];
-        Arrays.fill(found, ABSENT);
-        for (int field = 0; field < records.fields(); field++) {
-            int column = COLUMNS.indexOf(records.text(field));
-            if (column >= 0) {
-                found[column] = field;
+        for (; hasRecord; hasRecord = readRecord()) {
+            if (fields.size() != header.size()) {
+                throw error("expected " + header.size() + " fields, found " + fields.size());
             }
+            if (field(header, "key").isEmpty()) {
+                throw error("the key is empty");
+            }
+            String time = field(header, "time");
+            String size = field(header, "size");
+            int decimals = time.indexOf('.') > 0 ? time.indexOf('.') : time.length();
+            trace.add(
+                    time.isEmpty() ? Trace.NO_TIME : number(time, decimals, "time"),
+                    field(header, "client").getBytes(ISO_8859_1),
+                    field(header, "key").getBytes(ISO_8859_1),
+                    size.isEmpty() ? TraceBuilder.NO_SIZE : number(size, size.length(), "size"),
+                    LogEntry.UNKNOWN);
         }
-        if (found[2] == ABSENT) {
-            return false;
-        }
-        System.arraycopy(found, 0, fieldOf, 0, found.length);
-        fields = records.fields();
-        return true;
     }
 
-    private void row() throws TraceException {
-        if (records.fields() != fields) {
-            throw records.error("expected " + fields + " fields, found " + records.fields());
-        }
-        long time = isEmpty(0) ? Trace.NO_TIME : number(fieldOf[0], "time");
-        int client = isEmpty(1) ? Trace.NO_CLIENT : in(trace.clients, fieldOf[1]);
-        if (isEmpty(2)) {
-            throw records.error("the key is empty");
-        }
-        long size = isEmpty(3) ? TraceBuilder.NO_SIZE : number(fieldOf[3], "size");
-        trace.add(time, client, in(trace.keys, fieldOf[2]), size);
+    private String field(List<String> header, String column) {
+        int index = header.lastIndexOf(column);
+        return index < 0 ? "" : fields.get(index);
     }
 
-    private boolean isEmpty(int column) {
-        return fieldOf[column] == ABSENT || records.isEmpty(fieldOf[column]);
-    }
-
-    private int in(StringTable stringTable, int field) {
-        int start = records.start(field);
-        return stringTable.number(records.bytes(), start, records.end(field) - start);
-    }
-
-    /** Parses a whole number; the decimals of a time are ignored. */
-    private long number(int field, String what) throws TraceException {
-        byte[] bytes = records.bytes();
+    private long number(String text, int end, String column) throws TraceException {
         long value = 0;
-        for (int i = records.start(field); i < records.end(field); i++) {
-            int digit = bytes[i] - '0';
-            if (bytes[i] == '.' && i > records.start(field) && what.equals("time")) {
-                return value;
-            }
+        for (int i = 0; i < end; i++) {
+            int digit = text.charAt(i) - '0';
             if (digit < 0 || digit > 9 || value > (Long.MAX_VALUE - digit) / 10) {
-                throw records.error(
-                        "the " + what + " is not a number: \"" + records.text(field) + '"');
+                throw error("the " + column + " is not a number: \"" + text + '"');
             }
             value = value * 10 + digit;
         }
         return value;
+    }
+
+    /** Reads the fields of the next record; returns false if the input has ended. */
+    private boolean readRecord() throws IOException {
+        do {
+            recordBytes = 0;
+        } while (skip('\n') || skip('\r'));
+        if (next == END) {
+            return false;
+        }
+        recordLine = line;
+        fields.clear();
+        do {
+            fields.add(skip('"') ? quoted() : plain());
+        } while (skip(','));
+        skip('\r');
+        if (next != '\n' && next != END) {
+            throw error("misplaced quote or carriage return");
+        }
+        return true;
+    }
+
+    private String plain() throws IOException {
+        StringBuilder field = new StringBuilder();
+        while (next != ',' && next != '\n' && next != '\r' && next != '"' && next != END) {
+            field.append(take());
+        }
+        return field.toString();
+    }
+
+    /** Reads the rest of a quoted field, in which quotes are doubled. */
+    private String quoted() throws IOException {
+        StringBuilder field = new StringBuilder();
+        while (!skip('"') || next == '"') {
+            if (next == END) {
+                throw error("missing closing quote");
+            }
+            field.append(take());
+        }
+        return field.toString();
+    }
+
+    private boolean skip(char wanted) throws IOException {
+        return next == wanted && take() == wanted;
+    }
+
+    private char take() throws IOException {
+        if (++recordBytes > MAX_RECORD_BYTES) {
+            throw error("record longer than 1 MiB");
+        }
+        char taken = (char) next;
+        line += taken == '\n' ? 1 : 0;
+        next = in.read();
+        return taken;
+    }
+
+    private TraceException error(String problem) {
+        return new TraceException(name, recordLine, problem);
     }
 }

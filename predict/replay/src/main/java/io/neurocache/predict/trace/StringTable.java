@@ -26,17 +26,18 @@ final class StringTable {
     }
 
     /** Returns the number of a string, which is added if it is new. */
-    int number(byte[] from, int offset, int length) {
-        long hash = hash(from, offset, length);
+    int number(byte[] text) {
+        long hash = hash(text);
         int mask = slots.length - 1;
         int slot = (int) hash & mask;
         for (; slots[slot] != 0; slot = (slot + 1) & mask) {
             int number = slots[slot] - 1;
-            if (hashes[number] == hash && equal(number, from, offset, length)) {
+            if (hashes[number] == hash
+                    && Arrays.equals(pool, start(number), ends[number], text, 0, text.length)) {
                 return number;
             }
         }
-        append(from, offset, length, hash);
+        append(text, hash);
         slots[slot] = size;
         if (size * 2 > slots.length) {
             rehash();
@@ -46,8 +47,7 @@ final class StringTable {
 
     /** Returns the number of a string of another table, which is added if it is new. */
     int copy(StringTable from, int number) {
-        int start = from.start(number);
-        return number(from.pool, start, from.ends[number] - start);
+        return number(Arrays.copyOfRange(from.pool, from.start(number), from.ends[number]));
     }
 
     /** Returns the total length of the strings. */
@@ -70,12 +70,9 @@ final class StringTable {
         return number == 0 ? 0 : ends[number - 1];
     }
 
-    private boolean equal(int number, byte[] from, int offset, int length) {
-        return Arrays.equals(pool, start(number), ends[number], from, offset, offset + length);
-    }
-
-    private void append(byte[] from, int offset, int length, long hash) {
-        int start = size == 0 ? 0 : ends[size - 1];
+    private void append(byte[] text, long hash) {
+        int start = bytes();
+        int length = text.length;
         Check.argument(
                 start <= Integer.MAX_VALUE - 64 - length,
                 "too many bytes of keys, starting",
@@ -84,7 +81,7 @@ final class StringTable {
             long twice = Math.max(2L * pool.length, start + (long) length);
             pool = Arrays.copyOf(pool, (int) Math.min(twice, Integer.MAX_VALUE - 64));
         }
-        System.arraycopy(from, offset, pool, start, length);
+        System.arraycopy(text, 0, pool, start, length);
         if (size == ends.length) {
             ends = Arrays.copyOf(ends, size * 2);
             hashes = Arrays.copyOf(hashes, size * 2);
@@ -107,10 +104,10 @@ final class StringTable {
     }
 
     /** FNV-1a with the finalizer of SplitMix64, because the low bits select the slot. */
-    static long hash(byte[] from, int offset, int length) {
+    static long hash(byte[] text) {
         long hash = 0xCBF29CE484222325L;
-        for (int i = offset; i < offset + length; i++) {
-            hash = (hash ^ (from[i] & 0xFF)) * 0x100000001B3L;
+        for (byte each : text) {
+            hash = (hash ^ (each & 0xFF)) * 0x100000001B3L;
         }
         hash = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
         hash = (hash ^ (hash >>> 27)) * 0x94D049BB133111EBL;

@@ -2,6 +2,7 @@ package io.neurocache.predict.trace;
 
 import io.neurocache.base.Check;
 import io.neurocache.predict.accesslog.LogEntry;
+import io.neurocache.predict.record.AccessRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -17,7 +18,7 @@ import java.util.Map;
  */
 public final class TraceBuilder {
     /** The size of an object if a request does not include it. */
-    public static final long NO_SIZE = -1;
+    public static final long NO_SIZE = AccessRecord.UNKNOWN_BYTES;
 
     private static final int NO_LIMIT = Integer.MAX_VALUE;
     private static final int REMOVED = -1;
@@ -100,20 +101,28 @@ public final class TraceBuilder {
                 LogEntry.UNKNOWN);
     }
 
+    /** Adds a daemon's access record. */
+    void add(AccessRecord access) {
+        add(
+                access.millis() / 1_000,
+                Integer.toHexString(access.client()).getBytes(StandardCharsets.UTF_8),
+                access.key().getBytes(StandardCharsets.UTF_8),
+                access.bytes(),
+                access.waitedMicros() == 0 ? LogEntry.UNKNOWN : access.waitedMicros());
+    }
+
     /** Adds a request; {@code took} is in microseconds, or {@link LogEntry#UNKNOWN}. */
     void add(long atTime, byte[] byClient, byte[] forKey, long bytes, long took) {
-        if (halvings > 0 && !isSampled(StringTable.hash(forKey, 0, forKey.length))) {
+        if (halvings > 0 && !isSampled(StringTable.hash(forKey))) {
             removedRequests++;
             removedBytes += Math.max(0, bytes);
             removedSized += bytes == NO_SIZE ? 0 : 1;
             return;
         }
         int clientNumber =
-                byClient.length == 0 || halvings > 0
-                        ? Trace.NO_CLIENT
-                        : clients.number(byClient, 0, byClient.length);
-        int number = keys.number(forKey, 0, forKey.length);
-        add(atTime, clientNumber, number, bytes);
+                byClient.length == 0 || halvings > 0 ? Trace.NO_CLIENT : clients.number(byClient);
+        int number = keys.number(forKey);
+        append(atTime, clientNumber, number, bytes);
         if (took != LogEntry.UNKNOWN) {
             if (number >= timed.length) {
                 micros = Arrays.copyOf(micros, sizes.length);
@@ -128,7 +137,7 @@ public final class TraceBuilder {
     }
 
     /** Adds a request by the numbers of its client and key. */
-    void add(long atTime, int byClient, int forKey, long bytes) {
+    private void append(long atTime, int byClient, int forKey, long bytes) {
         Check.argument(bytes >= NO_SIZE && bytes < Long.MAX_VALUE, "invalid size", bytes);
         if (requests == key.length) {
             time = Arrays.copyOf(time, requests * 2);

@@ -1,6 +1,7 @@
 package io.neurocache.predict.trace;
 
 import io.neurocache.predict.accesslog.LogFormat;
+import io.neurocache.predict.record.AccessRecords;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +54,7 @@ public final class TraceReader {
      */
     public static Trace read(Path file) throws IOException {
         if (Files.isDirectory(file)) {
-            return RecordTrace.read(nameOf(file), file);
+            return readRecords(file);
         }
         try (TraceFile source = TraceFile.open(file)) {
             return read(nameOf(file), source.in());
@@ -66,7 +67,7 @@ public final class TraceReader {
         TraceBuilder trace = new TraceBuilder(baseName(fileName));
         List<String> head = head(in);
         if (isCsv(head)) {
-            new CsvTrace(new CsvRecords(fileName, new ByteInput(in)), trace).read();
+            new CsvTrace(fileName, in).readInto(trace);
         } else {
             new AccessLog(fileName, in, format(fileName, head), trace).read(() -> {});
         }
@@ -91,7 +92,7 @@ public final class TraceReader {
         List<Trace> traces = new ArrayList<>();
         for (Path file : files) {
             if (Files.isDirectory(file)) {
-                traces.add(RecordTrace.read(nameOf(file), file));
+                traces.add(readRecords(file));
             } else {
                 reader.read(file, traces);
             }
@@ -116,7 +117,7 @@ public final class TraceReader {
             List<String> head = head(in);
             if (notation == null && isCsv(head)) {
                 TraceBuilder trace = new TraceBuilder(baseName(name));
-                new CsvTrace(new CsvRecords(name, new ByteInput(in)), trace).read();
+                new CsvTrace(name, in).readInto(trace);
                 traces.add(trace.build());
             } else if (!head.isEmpty()) {
                 // Logs are often empty after a rotation.
@@ -131,6 +132,18 @@ public final class TraceReader {
         } catch (ZipException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
         }
+    }
+
+    /** Reads a daemon's access records, even while it is writing. */
+    private static Trace readRecords(Path directory) throws IOException {
+        TraceBuilder trace = new TraceBuilder(nameOf(directory));
+        if (AccessRecords.read(directory, trace::add) == 0) {
+            throw new TraceException(
+                    trace.name,
+                    1,
+                    "no access records in this directory; to read logs, name the files");
+        }
+        return trace.build();
     }
 
     private static String skipped(TraceBuilder log) {

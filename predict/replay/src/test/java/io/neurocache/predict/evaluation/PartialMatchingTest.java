@@ -15,23 +15,21 @@ class PartialMatchingTest {
     void onlyTheLongestKnownContextIsUsed() {
         PartialMatching ppm = trained(2, "a b c", "x b d", "y b d");
         learn(ppm, ELSE, 0, "a b");
-        assertEquals(List.of(new PredictedKey("c", 1)), ppm.rank(ELSE, 0, 5));
+        assertEquals(List.of("c"), ppm.rank(ELSE, 0, 5));
     }
 
     @Test
     void aShorterContextIsUsedIfTheLongerOneIsNew() {
         PartialMatching ppm = trained(2, "a b c", "x b d", "y b d");
         learn(ppm, ELSE, 0, "z b");
-        assertEquals(
-                List.of(new PredictedKey("d", 2 / 3.0), new PredictedKey("c", 1 / 3.0)),
-                ppm.rank(ELSE, 0, 5));
+        assertEquals(List.of("d", "c"), ppm.rank(ELSE, 0, 5));
     }
 
     @Test
     void amongEqualsTheFirstSuccessorComesFirst() {
         PartialMatching ppm = trained(1, "a p", "a q", "a q", "a p");
         learn(ppm, ELSE, 0, "a");
-        assertEquals("p", ppm.rank(ELSE, 0, 5).getFirst().key());
+        assertEquals("p", ppm.rank(ELSE, 0, 5).getFirst());
     }
 
     @Test
@@ -50,7 +48,7 @@ class PartialMatchingTest {
         assertEquals(List.of(), ppm.rank(CLIENT, 1_801, 5));
         learn(ppm, CLIENT, 1_801, "z");
         learn(ppm, ELSE, 1_801, "a");
-        assertEquals(List.of(new PredictedKey("b", 1)), ppm.rank(ELSE, 1_801, 5));
+        assertEquals(List.of("b"), ppm.rank(ELSE, 1_801, 5));
     }
 
     @Test

@@ -31,18 +31,21 @@ class SyntheticSiteTest {
     void theRankerBeatsTheBaselinesAndLinksHelpIt() {
         Trace trace = new SyntheticSite(SHAPE).run();
         double ppm = top1(new PartialMatching(2), trace);
-        double alone = top1(new RankerPredictor(new Ranker(SMALL)), trace);
+        double alone = top1(new RankerPredictor(SMALL), trace);
         SyntheticSite site = new SyntheticSite(SHAPE);
         site.run();
         PageLinks links = new PageLinks(4 << 20);
         Ranker linked = new Ranker(SMALL, List.of(links));
         double with =
-                top1(new RankerPredictor(linked, key -> links.filled(key, site.links(key))), trace);
+                top1(
+                        new RankerPredictor(
+                                linked, (_, _, key) -> links.filled(key, site.links(key))),
+                        trace);
         assertTrue(alone > ppm + .05, alone + " against " + ppm);
         assertTrue(with > alone + .02, with + " against " + alone);
     }
 
     private static double top1(Predictor predictor, Trace trace) {
-        return Accuracy.of(predictor, trace, Accuracy.Moment.AFTER_SERVING).top1();
+        return Accuracy.of(predictor, trace, Accuracy.Moment.AFTER_SERVING, Long.MIN_VALUE).top1();
     }
 }

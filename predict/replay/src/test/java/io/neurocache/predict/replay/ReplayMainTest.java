@@ -73,13 +73,10 @@ class ReplayMainTest {
     void evaluatesPredictionOnRequest() {
         assertEquals(0, run(trace.toString(), "--predict", "-o", "csv"), err.toString(UTF_8));
         List<String> lines = out.toString(UTF_8).lines().toList();
-        assertEquals("trace,model,steps,top1,top5,answered", lines.getFirst());
+        assertEquals("trace,model,steps,top1,top5,won1,lost1,p1,won5,lost5,p5", lines.getFirst());
         // The first four of the 39 steps have no precedent.
         assertTrue(lines.get(1).matches("trace,markov-1,39,0\\.8974,.*"), lines.get(1));
-        assertTrue(
-                lines.contains(
-                        "trace,scenario,rule,object_hit,precision,origin_bytes,origin_requests,late"),
-                lines.toString());
+        assertTrue(lines.getLast().startsWith("trace,ranker,39,"), lines.toString());
     }
 
     @Test

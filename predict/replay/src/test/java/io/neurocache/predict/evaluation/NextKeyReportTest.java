@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class GptReportTest {
+class NextKeyReportTest {
     private static final RankerConfig CONFIG = new RankerConfig(1_024, 1_024, 256, 64, 16, 0);
 
     /** Two clients request four keys in a cycle. */
@@ -34,12 +34,12 @@ class GptReportTest {
     @Test
     void allPredictorsAreComparedOnTheStepsAfterTheTraining() throws ModelException {
         List<List<String>> rows =
-                GptReport.rows(trace(), CONFIG, List.of(model(4, 149), model(3, 99)));
+                NextKeyReport.rows(trace(), CONFIG, List.of(model(4, 149), model(3, 99)));
         assertEquals(
                 List.of("markov-1", "ppm-3", "ranker", "gpt-2", "ranker+gpt-2"),
                 rows.stream().map(row -> row.get(1)).toList());
         for (List<String> row : rows) {
-            assertEquals(GptReport.HEADER.size(), row.size());
+            assertEquals(NextKeyReport.HEADER.size(), row.size());
             assertEquals("100", row.get(2));
         }
         assertEquals("1.0000", rows.get(2).get(3), "the ranker knows the cycle");
@@ -56,7 +56,7 @@ class GptReportTest {
         for (Map<String, String> notes :
                 List.of(Map.<String, String>of(), Map.of("trained_until", "May"))) {
             List<ModelFile> models = List.of(TestModels.file(3, notes));
-            assertThrows(ModelException.class, () -> GptReport.rows(trace(), CONFIG, models));
+            assertThrows(ModelException.class, () -> NextKeyReport.rows(trace(), CONFIG, models));
         }
     }
 
@@ -64,7 +64,8 @@ class GptReportTest {
     void aModelThatHasSeenTheWholeLogCannotBeJudged() {
         List<ModelFile> models = List.of(model(3, 199));
         ModelException e =
-                assertThrows(ModelException.class, () -> GptReport.rows(trace(), CONFIG, models));
+                assertThrows(
+                        ModelException.class, () -> NextKeyReport.rows(trace(), CONFIG, models));
         assertTrue(String.valueOf(e.getMessage()).contains("--until"), e.getMessage());
     }
 
