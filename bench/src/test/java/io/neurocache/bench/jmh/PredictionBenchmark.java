@@ -4,6 +4,7 @@ import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerConfig;
 import io.neurocache.predict.nextkey.Ranking;
 import io.neurocache.predict.nextkey.ResourceKind;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -18,7 +19,7 @@ public class PredictionBenchmark extends Measured {
     private static final int CLIENTS = 500;
     private static final int REQUESTS_PER_SECOND = 100;
 
-    private final Ranker ranker = new Ranker(RankerConfig.DEFAULT);
+    private final Ranker ranker = new Ranker(RankerConfig.DEFAULT, List.of());
     private final SplittableRandom random = new SplittableRandom(1);
     private final String[] keys =
             IntStream.range(0, PAGES).mapToObj(page -> "/" + page + ".html").toArray(String[]::new);

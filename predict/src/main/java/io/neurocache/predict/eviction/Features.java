@@ -28,7 +28,9 @@ final class Features {
 
     /** Returns the bin of an age: 0 for an age of 0, otherwise two bins per octave. */
     static int age(int age, float evictionAgeLog) {
-        return age == 0 ? 0 : clamp(FastLog.floor(2 * (log(age) - evictionAgeLog) + 22), 0, 31);
+        return age == 0
+                ? 0
+                : Math.clamp(FastLog.floor(2 * (log(age) - evictionAgeLog) + 22), 0, 31);
     }
 
     /** Returns the bin of a request count. */
@@ -41,36 +43,32 @@ final class Features {
 
     /** Returns the bin of a gap between requests, given as log2(gap + 1); 0 if negative. */
     static int gap(float gapLog, float evictionAgeLog) {
-        return gapLog < 0 ? 0 : clamp(FastLog.floor(gapLog - evictionAgeLog + 10), 1, 13);
+        return gapLog < 0 ? 0 : Math.clamp(FastLog.floor(gapLog - evictionAgeLog + 10), 1, 13);
     }
 
     /** Returns the bin of a request count with a half-life of one eviction age, given as log2. */
     static int shortRate(float rateLog) {
-        return clamp(FastLog.floor(1.5f * rateLog + 9), 0, 15);
+        return Math.clamp(FastLog.floor(1.5f * rateLog + 9), 0, 15);
     }
 
     /** Returns the bin of a request count with a half-life of 32 eviction ages, given as log2. */
     static int longRate(float rateLog) {
-        return clamp(FastLog.floor(1.5f * rateLog + 7), 0, 15);
+        return Math.clamp(FastLog.floor(1.5f * rateLog + 7), 0, 15);
     }
 
     /** Returns the bin of the requests per eviction age since the first request. */
     static int life(int count, int sinceFirst, float evictionAgeLog) {
-        return clamp(
+        return Math.clamp(
                 FastLog.floor(FastLog.log2(count) - log(sinceFirst) + evictionAgeLog + 7), 0, 15);
     }
 
     /** Returns the bin of a size: its octave, 0 for a size of 1. */
     static int sizeClass(long bytes) {
-        return bytes <= 1 ? 0 : clamp(63 - Long.numberOfLeadingZeros(bytes + 1), 1, 31);
+        return bytes <= 1 ? 0 : Math.clamp(63 - Long.numberOfLeadingZeros(bytes + 1), 1, 31);
     }
 
     /** Returns log2(n + 1). */
     static float log(int n) {
         return FastLog.log2(n + 1f);
-    }
-
-    private static int clamp(int x, int least, int most) {
-        return Math.max(least, Math.min(most, x));
     }
 }

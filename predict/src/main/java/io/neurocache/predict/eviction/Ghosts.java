@@ -1,12 +1,10 @@
 package io.neurocache.predict.eviction;
 
-import io.neurocache.slab.OffHeapTable;
-
 /**
  * Ghost entries: hash and size of evicted objects, from oldest to newest.
  *
- * <p>Ghosts have their own node numbers, unrelated to object ids. Each takes 30 bytes off the heap.
- * There are at most {@value #MAX_GHOSTS}, or 16 MB, whatever the policy requests; beyond that, the
+ * <p>Ghosts have their own node numbers, unrelated to object ids. Each takes 26 bytes off the heap.
+ * There are at most {@value #MAX_GHOSTS}, or 14 MB, whatever the policy requests; beyond that, the
  * oldest is dropped for each new one.
  */
 final class Ghosts {
@@ -17,12 +15,6 @@ final class Ghosts {
 
     private final Lists order = new Lists(1);
     private final HashIndex index = new HashIndex();
-
-    /** Free nodes, linked by their number + 1; 0 ends the list. */
-    private final OffHeapTable nextFree = new OffHeapTable(Integer.BYTES);
-
-    private int firstFree;
-    private int used;
 
     /** Returns the node with a hash, or NONE. */
     int find(long hash) {
@@ -63,7 +55,7 @@ final class Ghosts {
         if (index.size() == MAX_GHOSTS) {
             remove(order.oldest(ALL));
         }
-        int node = allocate();
+        int node = index.allocate();
         index.put(hash, node);
         order.add(ALL, node, bytes);
         return node;
@@ -77,8 +69,7 @@ final class Ghosts {
     void remove(int node) {
         order.remove(node);
         index.remove(node);
-        nextFree.putInt(node, 0, firstFree);
-        firstFree = node + 1;
+        index.free(node);
     }
 
     /** Drops the oldest ghosts until the rest represent at most this many bytes. */
@@ -86,14 +77,5 @@ final class Ghosts {
         while (order.bytes(ALL) > bytes) {
             remove(order.oldest(ALL));
         }
-    }
-
-    private int allocate() {
-        if (firstFree == 0) {
-            return used++;
-        }
-        int node = firstFree - 1;
-        firstFree = nextFree.getInt(node, 0);
-        return node;
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +33,6 @@ final class GuardedPolicy implements LearningPolicy {
         setCapacity = config.capacity();
         learned = new LearnedPolicy(config);
         s3fifo = new ShadowCache(new S3FifoPolicy(setCapacity), setCapacity);
-    }
-
-    @Override
-    public boolean admit(long hash, long bytes) {
-        return admit(hash, bytes, 1, GroupWeights.NONE);
     }
 
     @Override
@@ -101,7 +97,9 @@ final class GuardedPolicy implements LearningPolicy {
         long unknown = learned.objects().cachedBytes() - other.knownBytes();
         int victim = NONE;
         if (unknown > 0 && !other.sparesUnknown(unknown)) {
-            victim = oldestUnknown(other);
+            // The objects that it knows were requested since it took over, so they are the newest
+            // of their class.
+            victim = oldest(id -> !other.knows(id));
         }
         victim = victim == NONE ? other.victim() : victim;
         return victim == NONE ? oldest(_ -> true) : victim;
@@ -135,15 +133,7 @@ final class GuardedPolicy implements LearningPolicy {
         learned.restore(tables);
     }
 
-    /**
-     * Returns the least recently requested object that the takeover policy does not know. The
-     * objects it knows have been requested since it took over, so they are the newest of their
-     * class.
-     */
-    private int oldestUnknown(TakeoverPolicy other) {
-        return oldest(id -> !other.knows(id));
-    }
-
+    /** Returns the least recently requested of the eligible objects that lead their class. */
     private int oldest(IntPredicate eligible) {
         ObjectTable objects = learned.objects();
         int found = NONE;
@@ -175,7 +165,7 @@ final class GuardedPolicy implements LearningPolicy {
                 };
         double weight = miss * config.weights().of(group);
         guard.request(weight, hit);
-        boolean s3fifoHit = s3fifo.request(hash, bytes);
+        boolean s3fifoHit = s3fifo.request(hash, bytes, cost, group);
         if (lru.wasHit()) {
             guard.hit(Expert.LRU, weight);
         }
@@ -238,6 +228,120 @@ final class GuardedPolicy implements LearningPolicy {
         }
         if (takeoverPolicy instanceof ShadowMirror && sampledBits > 0) {
             switchTo(Expert.S3FIFO);
+        }
+    }
+
+    /**
+     * Mirrors a shadow cache of all keys: admits what it admits, and first evicts what it does not
+     * hold. Soon both have the same contents, and the cache gets the hits that the policy would
+     * have had if it had always been in charge. A new instance of the policy, which starts with
+     * other contents, might never get there.
+     */
+    private static final class ShadowMirror implements TakeoverPolicy {
+        private static final int MIN_QUEUE = 64;
+
+        private final ShadowCache shadow;
+        private final ObjectTable objects;
+
+        /** Hashes of objects that the shadow evicted, in a ring. */
+        private long[] victims = new long[MIN_QUEUE];
+
+        private int from;
+        private int count;
+
+        ShadowMirror(ShadowCache shadow, ObjectTable objects) {
+            this.shadow = shadow;
+            this.objects = objects;
+            queueUnshadowed();
+            shadow.onEviction(this::queue);
+        }
+
+        @Override
+        public boolean admit(long hash, long bytes) {
+            return shadow.holds(hash);
+        }
+
+        @Override
+        public void added(int id, long hash, long bytes) {
+            if (!shadow.holds(hash)) {
+                queue(hash);
+            }
+        }
+
+        @Override
+        public void hit(int id) {
+            // The shadow sees every request itself.
+        }
+
+        @Override
+        public void removed(int id) {
+            // victim() skips objects that are no longer cached.
+        }
+
+        @Override
+        public int victim() {
+            for (; count > 0; from = (from + 1) % victims.length, count--) {
+                int node = objects.find(victims[from]);
+                if (node != ObjectTable.NONE
+                        && objects.isCached(node)
+                        && !shadow.holds(victims[from])) {
+                    return objects.idOf(node);
+                }
+            }
+            return NONE;
+        }
+
+        @Override
+        public void setCapacity(long bytes) {
+            // The shadow gets the new capacity itself.
+        }
+
+        @Override
+        public boolean knows(int id) {
+            return true;
+        }
+
+        @Override
+        public void adopt(int id, long hash, long bytes) {
+            throw new IllegalStateException("a mirror knows all objects");
+        }
+
+        @Override
+        public long knownBytes() {
+            return objects.cachedBytes();
+        }
+
+        @Override
+        public boolean sparesUnknown(long unknownBytes) {
+            return true;
+        }
+
+        private void queue(long hash) {
+            if (count >= MIN_QUEUE + 2 * objects.cached()) {
+                // Most have already left the cache for other reasons.
+                queueUnshadowed();
+            }
+            if (count == victims.length) {
+                long[] longer = Arrays.copyOf(victims, count * 2);
+                System.arraycopy(victims, from, longer, 0, count - from);
+                System.arraycopy(victims, 0, longer, count - from, from);
+                victims = longer;
+                from = 0;
+            }
+            victims[(from + count++) % victims.length] = hash;
+        }
+
+        private void queueUnshadowed() {
+            count = 0;
+            for (int index = objects.activeClasses() - 1; index >= 0; index--) {
+                for (int node = objects.oldest(index);
+                        node != Policy.NONE;
+                        node = objects.newer(node)) {
+                    if (!shadow.holds(objects.hash(node))) {
+                        queue(objects.hash(node));
+                    }
+                }
+            }
         }
     }
 }

@@ -35,6 +35,11 @@ final class HashIndex {
 
     private int size;
 
+    /** The first free node + 1, or 0. Free nodes are linked like those of a bucket. */
+    private int firstFree;
+
+    private int allocated;
+
     int size() {
         return size;
     }
@@ -51,6 +56,27 @@ final class HashIndex {
             node = next(node);
         }
         return node;
+    }
+
+    /** Returns the node that was freed last, or else the lowest that was never allocated. */
+    int allocate() {
+        if (firstFree == 0) {
+            return allocated++;
+        }
+        int node = firstFree - 1;
+        firstFree = next(node) + 1;
+        return node;
+    }
+
+    /** Frees an allocated node that is not in the index. */
+    void free(int node) {
+        next(node, firstFree - 1);
+        firstFree = node + 1;
+    }
+
+    /** Returns the highest node that was ever allocated, + 1. */
+    int allocated() {
+        return allocated;
     }
 
     /** Adds a node under a hash that is not present yet. */

@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
  */
 final class LearnedPolicy implements LearningPolicy {
     private final ObjectTable objects;
-    private final ValueModelTrainer valueModelTrainer;
+    private final ValueModelTrainer trainer;
     private final VictimSearch search;
     private long setCapacity;
 
@@ -36,23 +36,18 @@ final class LearnedPolicy implements LearningPolicy {
         setCapacity = config.capacity();
         SplittableRandom random = new SplittableRandom(config.seed());
         objects = new ObjectTable(Features.CLASSES, random);
-        valueModelTrainer = new ValueModelTrainer(config, objects, random);
-        search = new VictimSearch(Features.CLASSES, config.objective(), objects, valueModelTrainer);
-    }
-
-    @Override
-    public boolean admit(long hash, long bytes) {
-        return admit(hash, bytes, 1, GroupWeights.NONE);
+        trainer = new ValueModelTrainer(config, objects, random);
+        search = new VictimSearch(Features.CLASSES, config.objective(), objects, trainer);
     }
 
     @Override
     public boolean admit(long hash, long bytes, float cost, int group) {
         int node = requestOutside(hash, bytes);
-        valueModelTrainer.missed(node, cost, group);
+        trainer.missed(node, cost, group);
         // After the capacity has shrunk, the cache may exceed it by many objects. The object
         // competes for its own bytes only: planning to evict the whole excess would take long.
         long missing = Math.min(bytes, objects.cachedBytes() + bytes - setCapacity);
-        return search.plan(missing, valueModelTrainer.value(node), bytes);
+        return search.plan(missing, trainer.value(node), bytes);
     }
 
     @Override
@@ -65,15 +60,15 @@ final class LearnedPolicy implements LearningPolicy {
             node = uncache(node);
         }
         objects.refresh(node, bytes);
-        objects.cache(node, id, valueModelTrainer.classOf(node));
+        objects.cache(node, id, trainer.classOf(node));
     }
 
     @Override
     public void hit(int id) {
         int node = objects.nodeOf(id);
         if (node != NONE) {
-            valueModelTrainer.request(node);
-            objects.move(node, valueModelTrainer.classOf(node));
+            trainer.request(node);
+            objects.move(node, trainer.classOf(node));
         }
     }
 
@@ -97,7 +92,7 @@ final class LearnedPolicy implements LearningPolicy {
 
     /** Learns from a request for an uncached object, as {@link #admit} does. */
     void observe(long hash, long bytes, float cost, int group) {
-        valueModelTrainer.missed(requestOutside(hash, bytes), cost, group);
+        trainer.missed(requestOutside(hash, bytes), cost, group);
     }
 
     /** Returns the known objects. */
@@ -107,23 +102,23 @@ final class LearnedPolicy implements LearningPolicy {
 
     /** Returns the trainer of the value model. */
     ValueModelTrainer trainer() {
-        return valueModelTrainer;
+        return trainer;
     }
 
     @Override
     public void setCapacity(long bytes) {
         setCapacity = bytes;
-        valueModelTrainer.capacity(bytes);
+        trainer.capacity(bytes);
     }
 
     @Override
     public Optional<ValueTables> tables() {
-        return valueModelTrainer.tables();
+        return trainer.tables();
     }
 
     @Override
     public void restore(ValueTables tables) {
-        valueModelTrainer.restore(tables);
+        trainer.restore(tables);
     }
 
     private int uncache(int node) {
@@ -139,13 +134,13 @@ final class LearnedPolicy implements LearningPolicy {
         int node = objects.find(hash);
         if (node == NONE) {
             node = objects.enter(hash, bytes);
-            valueModelTrainer.begin(node);
+            trainer.begin(node);
         } else if (!objects.isCached(node)) {
             objects.refresh(node, bytes);
         }
-        valueModelTrainer.request(node);
+        trainer.request(node);
         if (objects.isCached(node)) {
-            objects.move(node, valueModelTrainer.classOf(node));
+            objects.move(node, trainer.classOf(node));
         }
         return node;
     }

@@ -7,6 +7,14 @@ import java.util.Optional;
  * policy. Each of these methods copies 36 KB.
  */
 public interface LearningPolicy extends Policy {
+    @Override
+    default boolean admit(long hash, long bytes) {
+        return admit(hash, bytes, 1, GroupWeights.NONE);
+    }
+
+    @Override
+    boolean admit(long hash, long bytes, float cost, int group);
+
     /** Returns what it has learned, or empty if its weights are out of bounds. */
     Optional<ValueTables> tables();
 

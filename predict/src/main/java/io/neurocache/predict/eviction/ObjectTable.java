@@ -1,6 +1,5 @@
 package io.neurocache.predict.eviction;
 
-import io.neurocache.slab.OffHeapTable;
 import java.util.SplittableRandom;
 
 /**
@@ -10,7 +9,7 @@ import java.util.SplittableRandom;
  * #MAX_GHOSTS}. So an object gets another node when it enters or leaves the cache, and takes its
  * {@link AccessHistories history} along. There is one list of cached objects per class, and one
  * list of ghosts. The oldest ghost is dropped when there are more than 65,536 ghosts and more than
- * twice as many as cached objects. 38 bytes per node, off the heap; ghosts take at most 11 MB.
+ * twice as many as cached objects. 38 bytes per node, off the heap; ghosts take at most 10 MB.
  */
 final class ObjectTable {
     static final int NONE = -1;
@@ -33,12 +32,6 @@ final class ObjectTable {
 
     private final boolean[] isActive;
     private int activeCount;
-
-    /** By free ghost node: the next free one + 1, or 0 at the end. */
-    private final OffHeapTable nextFree = new OffHeapTable(Integer.BYTES);
-
-    private int firstFree;
-    private int ghostNodes;
 
     /** The largest id ever used, + 1. */
     private int ids;
@@ -117,7 +110,7 @@ final class ObjectTable {
         accessHistories.copy(ghost, node);
         index.move(ghost, node);
         lists.remove(ghost);
-        free(ghost);
+        index.free(ghost);
         cached++;
         cachedBytes += lists.bytesOf(node);
     }
@@ -147,25 +140,15 @@ final class ObjectTable {
             int oldest = lists.oldest(ghosts);
             lists.remove(oldest);
             index.remove(oldest);
-            free(oldest);
+            index.free(oldest);
         }
-        if (firstFree == 0) {
-            return ghostNodes++;
-        }
-        int node = firstFree - 1;
-        firstFree = nextFree.getInt(node, 0);
-        return node;
-    }
-
-    private void free(int ghost) {
-        nextFree.putInt(ghost, 0, firstFree);
-        firstFree = ghost + 1;
+        return index.allocate();
     }
 
     /** Caps the ages of the next few nodes, in turn; see {@link AccessHistories#limitAge}. */
     void limitAges(int nodes, int now) {
         for (int i = 0; i < nodes; i++) {
-            if (nextLimited >= ghostNodes && nextLimited < MAX_GHOSTS) {
+            if (nextLimited >= index.allocated() && nextLimited < MAX_GHOSTS) {
                 nextLimited = MAX_GHOSTS;
             }
             if (nextLimited >= MAX_GHOSTS + ids) {
@@ -221,8 +204,8 @@ final class ObjectTable {
 
     /** Returns a random ghost, or NONE if a few attempts found none. */
     int randomGhost() {
-        for (int i = 0; i < ATTEMPTS / 3 && ghostNodes > 0; i++) {
-            int node = randomBelow(ghostNodes);
+        for (int i = 0; i < ATTEMPTS / 3 && index.allocated() > 0; i++) {
+            int node = randomBelow(index.allocated());
             if (lists.listOf(node) == ghosts) {
                 return node;
             }

@@ -16,12 +16,7 @@ public final class ShadowCache {
     private final HashIndex index = new HashIndex();
     private final OffHeapTable bytesOf = new OffHeapTable(Long.BYTES);
 
-    /** Free ids, linked by their number + 1; 0 ends the list. */
-    private final OffHeapTable nextFree = new OffHeapTable(Integer.BYTES);
-
     private @Nullable LongConsumer onEviction;
-    private int firstFree;
-    private int ids;
     private long used;
     private long capacity;
 
@@ -29,11 +24,6 @@ public final class ShadowCache {
     public ShadowCache(Policy policy, long capacity) {
         this.policy = policy;
         this.capacity = capacity;
-    }
-
-    /** Simulates a request whose miss costs 1, without a group. */
-    boolean request(long hash, long bytes) {
-        return request(hash, bytes, 1, GroupWeights.NONE);
     }
 
     /** Simulates a request and returns whether it is a hit. */
@@ -45,7 +35,7 @@ public final class ShadowCache {
         }
         if (bytes <= capacity && policy.admit(hash, bytes, cost, group)) {
             makeRoom(bytes);
-            int added = allocate();
+            int added = index.allocate();
             index.put(hash, added);
             bytesOf.putLong(added, 0, bytes);
             used += bytes;
@@ -64,21 +54,16 @@ public final class ShadowCache {
         onEviction = listener;
     }
 
-    /** Changes the capacity. */
-    void capacity(long bytes) {
-        capacity = Math.max(1, bytes);
-        policy.setCapacity(capacity);
-        makeRoom(0);
-    }
-
     /** Drops objects whose hash has a bit of the mask set, and changes the capacity. */
     void thin(long mask, long bytes) {
-        for (int id = 0; id < ids; id++) {
+        for (int id = 0; id < index.allocated(); id++) {
             if (bytesOf.getLong(id, 0) > 0 && (index.hash(id) & mask) != 0) {
                 remove(id);
             }
         }
-        capacity(bytes);
+        capacity = Math.max(1, bytes);
+        policy.setCapacity(capacity);
+        makeRoom(0);
     }
 
     private void makeRoom(long bytes) {
@@ -93,20 +78,10 @@ public final class ShadowCache {
         index.remove(id);
         used -= bytesOf.getLong(id, 0);
         bytesOf.putLong(id, 0, 0);
-        nextFree.putInt(id, 0, firstFree);
-        firstFree = id + 1;
+        index.free(id);
         policy.removed(id);
         if (onEviction != null) {
             onEviction.accept(index.hash(id));
         }
-    }
-
-    private int allocate() {
-        if (firstFree == 0) {
-            return ids++;
-        }
-        int id = firstFree - 1;
-        firstFree = nextFree.getInt(id, 0);
-        return id;
     }
 }

@@ -31,7 +31,7 @@ final class VictimSearch {
 
     private final Objective objective;
     private final ObjectTable objects;
-    private final ValueModelTrainer valueModelTrainer;
+    private final ValueModelTrainer trainer;
     private final VictimHeap victimHeap = new VictimHeap();
 
     private final int[] leftovers = new int[MAX_LEFTOVERS];
@@ -60,14 +60,10 @@ final class VictimSearch {
     /** One bit per node: whether it is planned to be evicted. */
     private final OffHeapTable leaving = new OffHeapTable(1);
 
-    VictimSearch(
-            int classes,
-            Objective objective,
-            ObjectTable objects,
-            ValueModelTrainer valueModelTrainer) {
+    VictimSearch(int classes, Objective objective, ObjectTable objects, ValueModelTrainer trainer) {
         this.objective = objective;
         this.objects = objects;
-        this.valueModelTrainer = valueModelTrainer;
+        this.trainer = trainer;
         tail = new int[classes];
         tailValue = new float[classes];
         tailTime = new long[classes];
@@ -86,7 +82,8 @@ final class VictimSearch {
      * @return false if the object is not worth it; then nothing is planned
      */
     boolean plan(long bytes, float value, long incomingBytes) {
-        clearPlan();
+        plannedFrom = 0;
+        plannedTo = 0;
         if (bytes <= 0) {
             return true;
         }
@@ -99,13 +96,8 @@ final class VictimSearch {
         end(agreed);
         rejections = 0;
         rejectedBelow = agreed ? Float.NEGATIVE_INFINITY : lowest;
-        rejectedTime = valueModelTrainer.now();
+        rejectedTime = trainer.now();
         return agreed;
-    }
-
-    private void clearPlan() {
-        plannedFrom = 0;
-        plannedTo = 0;
     }
 
     private void end(boolean agreed) {
@@ -225,14 +217,14 @@ final class VictimSearch {
 
     private void gatherOldest() {
         float limit = worstLimit();
-        float skipTime = MAX_SKIP * valueModelTrainer.evictionAge();
+        float skipTime = MAX_SKIP * trainer.evictionAge();
         // In reverse, because an empty class is replaced by the last one.
         for (int index = objects.activeClasses() - 1; index >= 0; index--) {
             int objectClass = objects.activeClass(index);
             boolean seen = tail[objectClass] != NONE;
             if (seen
                     && tailValue[objectClass] > limit
-                    && valueModelTrainer.now() - tailTime[objectClass] < skipTime) {
+                    && trainer.now() - tailTime[objectClass] < skipTime) {
                 continue;
             }
             int node = objects.oldest(index);
@@ -243,8 +235,8 @@ final class VictimSearch {
             boolean again = tail[objectClass] == node && holds(node, tailTime[objectClass]);
             if (!again) {
                 tail[objectClass] = node;
-                tailTime[objectClass] = valueModelTrainer.now();
-                tailValue[objectClass] = valueModelTrainer.value(node);
+                tailTime[objectClass] = trainer.now();
+                tailValue[objectClass] = trainer.value(node);
             }
             victimHeap.add(node, tailValue[objectClass], tailTime[objectClass]);
         }
@@ -284,17 +276,17 @@ final class VictimSearch {
     }
 
     private void consider(int node) {
-        victimHeap.add(node, valueModelTrainer.value(node), valueModelTrainer.now());
+        victimHeap.add(node, trainer.value(node), trainer.now());
     }
 
     private boolean isFresh(long time) {
-        return valueModelTrainer.now() - time < MAX_REUSE * valueModelTrainer.evictionAge();
+        return trainer.now() - time < MAX_REUSE * trainer.evictionAge();
     }
 
     /** Returns whether a value is still valid; ages are binned by their logarithms. */
     private boolean holds(int node, long since) {
-        long age = since - (valueModelTrainer.now() - valueModelTrainer.age(node));
-        return age >= 0 && (isFresh(since) || (valueModelTrainer.now() - since) * AGING < age);
+        long age = since - (trainer.now() - trainer.age(node));
+        return age >= 0 && (isFresh(since) || (trainer.now() - since) * AGING < age);
     }
 
     private boolean isLeaving(int node) {
@@ -313,5 +305,78 @@ final class VictimSearch {
             planned = Arrays.copyOf(planned, plannedTo * 2);
         }
         planned[plannedTo++] = node;
+    }
+
+    /**
+     * A reusable binary heap of nodes with their values and the times at which these were computed.
+     * The lowest value comes first.
+     */
+    private static final class VictimHeap {
+        private int[] nodes = new int[128];
+        private float[] values = new float[128];
+        private long[] times = new long[128];
+        private int size;
+
+        int size() {
+            return size;
+        }
+
+        void clear() {
+            size = 0;
+        }
+
+        void add(int node, float value, long time) {
+            if (size == nodes.length) {
+                nodes = Arrays.copyOf(nodes, size * 2);
+                values = Arrays.copyOf(values, size * 2);
+                times = Arrays.copyOf(times, size * 2);
+            }
+            int at = size++;
+            while (at > 0 && values[(at - 1) / 2] > value) {
+                nodes[at] = nodes[(at - 1) / 2];
+                values[at] = values[(at - 1) / 2];
+                times[at] = times[(at - 1) / 2];
+                at = (at - 1) / 2;
+            }
+            nodes[at] = node;
+            values[at] = value;
+            times[at] = time;
+        }
+
+        int lowest() {
+            return nodes[0];
+        }
+
+        float lowestValue() {
+            return values[0];
+        }
+
+        /** Returns when the lowest value was computed. */
+        long lowestTime() {
+            return times[0];
+        }
+
+        void removeLowest() {
+            int node = nodes[--size];
+            float value = values[size];
+            long time = times[size];
+            int at = 0;
+            while (at * 2 + 1 < size) {
+                int child = at * 2 + 1;
+                if (child + 1 < size && values[child + 1] < values[child]) {
+                    child++;
+                }
+                if (values[child] >= value) {
+                    break;
+                }
+                nodes[at] = nodes[child];
+                values[at] = values[child];
+                times[at] = times[child];
+                at = child;
+            }
+            nodes[at] = node;
+            values[at] = value;
+            times[at] = time;
+        }
     }
 }

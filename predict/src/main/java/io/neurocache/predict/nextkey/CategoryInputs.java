@@ -1,16 +1,24 @@
 package io.neurocache.predict.nextkey;
 
 import java.util.Arrays;
-import java.util.Set;
 
 /**
  * Classifies candidates by what is known about the key, the client and the page. Fills in the
- * inputs of {@link Category} and {@link Direct}, and selects the weight vectors.
+ * inputs of {@link Category} and the direct ones, and selects the weight vectors.
  */
 final class CategoryInputs {
+    /**
+     * Numbers of classes: longest known sequences of keys, resources per page, ages, popularities.
+     */
+    private static final int ORDERS = Contexts.ORDERS + 1;
+
+    private static final int PER_PAGE = 4;
+    private static final int AGES = 20;
+    private static final int POPULARITIES = 12;
+
     /** Numbers of weight vectors from which a step selects three, and each candidate one. */
     static final int[] STEP_VECTORS = {
-        1, Classes.ORDERS, ResourceKind.COUNT * Classes.PER_PAGE * PageResources.EXPECTED_CLASSES
+        1, ORDERS, ResourceKind.COUNT * PER_PAGE * PageResources.EXPECTED_CLASSES
     };
 
     static final int CANDIDATE_VECTORS = 20;
@@ -26,22 +34,19 @@ final class CategoryInputs {
     private final RankerTables rankerTables;
     private final ContextInputs ranks;
     private final PageResources resources;
-    private final Classes classes;
-    private final boolean[] isUsed = new boolean[Category.COUNT];
     private final StateTable[] tables = new StateTable[Category.COUNT];
     private final byte[] lastRequested;
     private final float[] associated;
 
-    CategoryInputs(RankerTables rankerTables, ContextInputs ranks, int room, Set<Category> used) {
+    CategoryInputs(RankerTables rankerTables, ContextInputs ranks, int room) {
         this.rankerTables = rankerTables;
         this.ranks = ranks;
         this.resources = new PageResources(rankerTables, room);
-        this.classes = new Classes(rankerTables.keys());
+
         this.lastRequested = new byte[room];
         this.associated = new float[room];
         for (Category category : Category.values()) {
             tables[category.number] = new StateTable(category.states, START);
-            isUsed[category.number] = used.contains(category);
         }
     }
 
@@ -54,17 +59,41 @@ final class CategoryInputs {
         }
         resources.find(step, lastRequested);
         associate(step, session);
-        classes.ofStep(session, resources);
+        KeyTable keys = rankerTables.keys();
+        int last = keys.slot(session.keys[0]);
+        int lastPage = keys.slot(session.pages[0]);
+        int lastKind = last < 0 ? ResourceKind.OTHER.number : keys.kind(last);
+        int perPage = session.resourcesPerPageClass();
         for (int index = 0; index < step.count; index++) {
             int slot = KeyTable.slotOf(step.references[index]);
-            classes.ofCandidate(slot, lastRequested[index]);
-            classes.ofCandidateOnPage(resources, ranks, index);
-            classifyKey(step, index);
-            classifyPage(step, index);
+            int kinds = keys.kind(slot) * ResourceKind.COUNT + lastKind;
+            int peers =
+                    (isInDirectoryOf(last, slot) ? 2 : 0)
+                            + (isInDirectoryOf(lastPage, slot) ? 1 : 0);
+            set(
+                    step,
+                    index,
+                    Category.LAST_REQUEST,
+                    (kinds * 4 + lastRequested[index]) * PER_PAGE + perPage);
+            set(
+                    step,
+                    index,
+                    Category.DIRECTORY,
+                    peers * ResourceKind.COUNT * ResourceKind.COUNT + kinds);
+            classifyKey(step, index, slot);
+            classifyOnPage(step, index, keys.kind(slot), Math.min(session.resources, 7));
             fillDirect(step, index, slot);
-            step.candidateVectors[index] = (byte) candidateVector(index);
+            step.candidateVectors[index] = (byte) candidateVector(index, keys.kind(slot));
         }
-        pickStepVectors(step);
+        step.stepVectors[1] = longestKnownSequence();
+        step.stepVectors[2] =
+                (lastKind * PER_PAGE + perPage) * PageResources.EXPECTED_CLASSES
+                        + resources.expectedClass();
+    }
+
+    private boolean isInDirectoryOf(int other, int slot) {
+        return other >= 0
+                && rankerTables.keys().directory(other) == rankerTables.keys().directory(slot);
     }
 
     private void associate(Step step, Session session) {
@@ -86,74 +115,55 @@ final class CategoryInputs {
         }
     }
 
-    private void classifyKey(Step step, int index) {
-        Classes of = classes;
-        set(
-                step,
-                index,
-                Category.LAST_REQUEST,
-                (of.kinds * 4 + of.lastRequested) * Classes.PER_PAGE + of.perPage);
-        set(step, index, Category.POPULARITY, of.popularity * Classes.AGES + of.age);
-        set(step, index, Category.DIRECTORY, of.peers * Classes.KINDS + of.kinds);
-        set(
-                step,
-                index,
-                Category.KEY_RANKS,
-                (of.order1 * 8 + ranks.rank(Context.ORDER_3, index)) * 8 + of.pageSet);
+    private void classifyKey(Step step, int index, int slot) {
+        KeyTable keys = rankerTables.keys();
+        int age = Math.min(Integer.SIZE - Integer.numberOfLeadingZeros(keys.age(slot)), AGES - 1);
+        int rarity = Math.clamp(-Math.getExponent(keys.popularity(slot)) - 2, 0, POPULARITIES - 1);
+        set(step, index, Category.POPULARITY, rarity * AGES + age);
+        int keyRanks = ranks.rank(Context.ORDER_1, index) * 8 + ranks.rank(Context.ORDER_3, index);
+        set(step, index, Category.KEY_RANKS, keyRanks * 8 + ranks.rank(Context.PAGE_SET, index));
+    }
+
+    private void classifyOnPage(Step step, int index, int kind, int resourcesSoFar) {
+        int page = ranks.rank(Context.PAGE, index);
+        int pages = page * 8 + ranks.rank(Context.PAGE_BEFORE, index);
         set(
                 step,
                 index,
                 Category.PAGE_RANKS,
-                (of.page * 8 + ranks.rank(Context.PAGE_BEFORE, index)) * 8
-                        + ranks.rank(Context.PAGE_ASSOCIATED, index));
-    }
-
-    private void classifyPage(Step step, int index) {
-        Classes of = classes;
-        int shares = PageResources.SHARE_CLASSES;
+                pages * 8 + ranks.rank(Context.PAGE_ASSOCIATED, index));
+        int progress = (page * 8 + resourcesSoFar) * PageResources.EXPECTED_CLASSES;
+        set(step, index, Category.PAGE_RANK, progress + resources.expectedClass());
+        int share = resources.classOfShare(index);
+        int resource = (share * 4 + lastRequested[index]) * ResourceKind.COUNT + kind;
+        set(step, index, Category.RESOURCE_SHARE, resource * 8 + resourcesSoFar);
+        int order = resources.order(index);
+        set(step, index, Category.NEXT_RESOURCE_SHARE, order * PageResources.SHARE_CLASSES + share);
+        int next = order * 8 + ranks.rank(Context.ORDER_1, index);
         set(
                 step,
                 index,
-                Category.RESOURCE_SHARE,
-                ((of.share * 4 + of.lastRequested) * ResourceKind.COUNT + of.kind) * 8 + of.soFar);
-        set(
-                step,
-                index,
-                Category.PAGE_RANK,
-                (of.page * 8 + of.soFar) * PageResources.EXPECTED_CLASSES + of.expected);
-        set(step, index, Category.NEXT_RESOURCE_SHARE, of.order * shares + of.share);
-        set(step, index, Category.NEXT_RESOURCE_RANKS, (of.order * 8 + of.order1) * 8 + of.pageSet);
+                Category.NEXT_RESOURCE_RANKS,
+                next * 8 + ranks.rank(Context.PAGE_SET, index));
     }
 
     private void set(Step step, int index, Category category, int state) {
         int table = category.number;
-        if (isUsed[table]) {
-            step.setState(index, Layout.tableOfCategory(table), state);
-            step.setInput(index, Layout.ofCategory(table), tables[table].logit(state));
-        }
+        step.setState(index, Layout.tableOfCategory(table), state);
+        step.setInput(index, Layout.ofCategory(table), tables[table].logit(state));
     }
 
     private void fillDirect(Step step, int index, int slot) {
         KeyTable keyTable = rankerTables.keys();
         int when = lastRequested[index];
-        direct(step, index, Direct.ASSOCIATED, FastLog.ln(associated[index] + MIN_SHARE));
-        direct(
-                step,
-                index,
-                Direct.POPULARITY,
-                FastLog.ln(keyTable.popularity(slot) + MIN_POPULARITY));
-        direct(step, index, Direct.NEW_TO_SESSION, when <= RequestHistory.BEFORE ? 1 : 0);
-        direct(step, index, Direct.KNOWN_TO_CLIENT, when != RequestHistory.NEVER ? 1 : 0);
-        direct(step, index, Direct.AGE, AGE_SCALE * FastLog.ln(keyTable.age(slot) + 1f));
-        direct(
-                step,
-                index,
-                Direct.EXPECTED,
-                resources.isExpected(index) ? resources.share(index) : 0);
-    }
-
-    private static void direct(Step step, int index, int direct, float value) {
-        step.setInput(index, Layout.ofDirect(direct), value);
+        step.setInput(index, Layout.ASSOCIATED, FastLog.ln(associated[index] + MIN_SHARE));
+        step.setInput(
+                index, Layout.POPULARITY, FastLog.ln(keyTable.popularity(slot) + MIN_POPULARITY));
+        step.setInput(index, Layout.NEW_TO_SESSION, when <= RequestHistory.BEFORE ? 1 : 0);
+        step.setInput(index, Layout.KNOWN_TO_CLIENT, when != RequestHistory.NEVER ? 1 : 0);
+        step.setInput(index, Layout.AGE, AGE_SCALE * FastLog.ln(keyTable.age(slot) + 1f));
+        step.setInput(
+                index, Layout.EXPECTED, resources.isExpected(index) ? resources.share(index) : 0);
     }
 
     /**
@@ -161,42 +171,28 @@ final class CategoryInputs {
      * there from this page, for resources by whether the page still needs them. Pages and resources
      * have separate vectors, because different inputs are useful for them.
      */
-    private int candidateVector(int index) {
-        if (classes.kind == ResourceKind.PAGE.number) {
-            return classes.lastRequested * 2 + (classes.page == ContextInputs.ABSENT_RANK ? 0 : 1);
+    private int candidateVector(int index, int kind) {
+        if (kind == ResourceKind.PAGE.number) {
+            boolean isAbsent = ranks.rank(Context.PAGE, index) == ContextInputs.ABSENT_RANK;
+            return lastRequested[index] * 2 + (isAbsent ? 0 : 1);
         }
         int member = resources.isExpected(index) ? 1 : resources.share(index) > 0 ? 2 : 0;
-        return 8 + member * 4 + classes.lastRequested;
+        return 8 + member * 4 + lastRequested[index];
     }
 
-    private void pickStepVectors(Step step) {
+    private int longestKnownSequence() {
         int longest = 0;
-        while (longest < Classes.ORDERS - 1
+        while (longest < ORDERS - 1
                 && rankerTables.contexts().place(Context.ORDER_1.number + longest) >= 0) {
             longest++;
         }
-        step.stepVectors[0] = 0;
-        step.stepVectors[1] = longest;
-        step.stepVectors[2] =
-                (classes.lastKind * Classes.PER_PAGE + classes.perPage)
-                                * PageResources.EXPECTED_CLASSES
-                        + classes.expected;
+        return longest;
     }
 
     /** Trains the tables with the right candidate, or {@link Step#OTHER}. */
     void learn(Step step, int right) {
-        for (int index = 0; index < step.count; index++) {
-            for (int table = 0; table < Category.COUNT; table++) {
-                int state = step.state(index, Layout.tableOfCategory(table));
-                if (state == Step.NO_STATE) {
-                    continue;
-                }
-                if (index == right) {
-                    tables[table].hit(state);
-                } else {
-                    tables[table].miss(state);
-                }
-            }
+        for (int table = 0; table < Category.COUNT; table++) {
+            tables[table].learn(step, Layout.tableOfCategory(table), right);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.predict.nextkey;
 
 import java.util.Arrays;
-import java.util.Set;
 
 /**
  * Finds the contexts of a session, and trains them with its next request.
@@ -21,16 +20,12 @@ final class Contexts {
 
     private final ContextTable table;
     private final KeyTable keyTable;
-    private final boolean[] isUsed = new boolean[Context.COUNT];
     private final long[] hashes = new long[Context.COUNT];
     private final int[] places = new int[Context.COUNT];
 
-    Contexts(ContextTable table, KeyTable keyTable, Set<Context> used) {
+    Contexts(ContextTable table, KeyTable keyTable) {
         this.table = table;
         this.keyTable = keyTable;
-        for (Context context : used) {
-            isUsed[context.number] = true;
-        }
     }
 
     /** Returns the weight of a count of 1 in a context. */
@@ -60,11 +55,7 @@ final class Contexts {
 
     /** Returns the table offset of the keys associated with a key, or -1. */
     int placeOfAssociated(long keyHash) {
-        return isUsed(Context.ASSOCIATED) ? table.find(salted(Context.ASSOCIATED, keyHash)) : -1;
-    }
-
-    boolean isUsed(Context context) {
-        return isUsed[context.number];
+        return table.find(salted(Context.ASSOCIATED, keyHash));
     }
 
     private void derive(Session session) {
@@ -107,23 +98,15 @@ final class Contexts {
             set(Context.PAGE_DIRECTORY, keyTable.directory(slot));
         }
         if (session.pageCount > 1) {
-            setLike(Context.PAGE_BEFORE, session.pageHashes[1]);
+            hashes[Context.PAGE_BEFORE.number] = salted(Context.PAGE, session.pageHashes[1]);
         }
         if (session.pageCount > 2) {
-            setLike(Context.PAGE_BEFORE_2, session.pageHashes[2]);
+            hashes[Context.PAGE_BEFORE_2.number] = salted(Context.PAGE, session.pageHashes[2]);
         }
     }
 
     private void set(Context context, long value) {
-        if (isUsed(context)) {
-            hashes[context.number] = salted(context, value);
-        }
-    }
-
-    private void setLike(Context context, long page) {
-        if (isUsed(context)) {
-            hashes[context.number] = salted(Context.PAGE, page);
-        }
+        hashes[context.number] = salted(context, value);
     }
 
     private static long salted(Context context, long value) {
@@ -162,7 +145,7 @@ final class Contexts {
     private void associate(Session session, int reference) {
         int distance = 1;
         for (int i = 0; i < session.length && distance <= ASSOCIATED_KEYS; i++) {
-            if (isUsed(Context.ASSOCIATED) && !isRepeated(session, i)) {
+            if (!isRepeated(session, i)) {
                 int at = table.admit(salted(Context.ASSOCIATED, session.hashes[i]));
                 table.add(at, reference, TWELFTHS / distance);
                 distance++;
@@ -180,7 +163,7 @@ final class Contexts {
     }
 
     private void associatePages(Session session, int reference) {
-        for (int i = 0; i < session.pageCount && isUsed(Context.PAGE_ASSOCIATED); i++) {
+        for (int i = 0; i < session.pageCount; i++) {
             int at = table.admit(salted(Context.PAGE_ASSOCIATED, session.pageHashes[i]));
             table.add(at, reference, TWELFTHS / (i + 1));
         }
@@ -188,8 +171,6 @@ final class Contexts {
 
     /** Counts a visit to a page. */
     void visit(long pageHash) {
-        if (isUsed(Context.RESOURCES)) {
-            table.visit(table.admit(salted(Context.RESOURCES, pageHash)));
-        }
+        table.visit(table.admit(salted(Context.RESOURCES, pageHash)));
     }
 }

@@ -14,7 +14,25 @@ record Layout(int sources) {
 
     private static final int CONTEXT_INPUTS = 2 * Context.COUNT;
     private static final int FIRST_DIRECT = CONTEXT_INPUTS + Category.COUNT;
-    private static final int FIRST_SOURCE = FIRST_DIRECT + Direct.COUNT;
+
+    /** The logarithm of the share among the keys associated with the last four keys. */
+    static final int ASSOCIATED = FIRST_DIRECT;
+
+    static final int POPULARITY = FIRST_DIRECT + 1;
+
+    /** 1 for a key not requested in this session. */
+    static final int NEW_TO_SESSION = FIRST_DIRECT + 2;
+
+    /** 1 for a key that the client has ever requested. */
+    static final int KNOWN_TO_CLIENT = FIRST_DIRECT + 3;
+
+    /** The logarithm of the number of requests since the key was last requested. */
+    static final int AGE = FIRST_DIRECT + 4;
+
+    /** The share of the page's visits that request the key, or 0 if this visit already has. */
+    static final int EXPECTED = FIRST_DIRECT + 5;
+
+    private static final int FIRST_SOURCE = EXPECTED + 1;
     private static final int SOURCE_INPUTS = 3;
 
     /** Returns the length of a row of inputs. */
@@ -37,10 +55,6 @@ record Layout(int sources) {
 
     static int ofCategory(int category) {
         return CONTEXT_INPUTS + category;
-    }
-
-    static int ofDirect(int direct) {
-        return FIRST_DIRECT + direct;
     }
 
     /**

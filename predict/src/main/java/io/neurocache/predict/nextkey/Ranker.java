@@ -1,9 +1,7 @@
 package io.neurocache.predict.nextkey;
 
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,27 +48,14 @@ public final class Ranker {
     private long steps;
     private long rankedAgain;
 
-    /** Creates an untrained ranker without external sources. */
-    public Ranker(RankerConfig config) {
-        this(config, List.of());
-    }
-
     /** Creates an untrained ranker. */
     public Ranker(RankerConfig config, List<CandidateSource> sources) {
-        this(config, sources, EnumSet.allOf(Context.class), EnumSet.allOf(Category.class));
-    }
 
-    /** Creates a ranker with some parts only, to measure what each contributes. */
-    Ranker(
-            RankerConfig config,
-            List<CandidateSource> sources,
-            Set<Context> usedContexts,
-            Set<Category> usedCategories) {
         keyTable = new KeyTable(config.keys(), config.seed());
         sessions = new Sessions(config.sessions());
         requestHistory = new RequestHistory(config.sessions() * REQUESTS_PER_SESSION);
         ContextTable table = new ContextTable(config.contexts(), config.successors());
-        contexts = new Contexts(table, keyTable, usedContexts);
+        contexts = new Contexts(table, keyTable);
         candidates = new Candidates(keyTable, contexts);
         maxCandidates = config.candidates();
         int room = maxCandidates + sources.size() * CandidateSource.MAX_OFFERS;
@@ -81,7 +66,7 @@ public final class Ranker {
         RankerTables rankerTables =
                 new RankerTables(keyTable, contexts, candidates, requestHistory);
         contextInputs = new ContextInputs(rankerTables, layout, room);
-        categoryInputs = new CategoryInputs(rankerTables, contextInputs, room, usedCategories);
+        categoryInputs = new CategoryInputs(rankerTables, contextInputs, room);
         sourceInputs = new SourceInputs(rankerTables, List.copyOf(sources));
         mixer =
                 new Mixer(

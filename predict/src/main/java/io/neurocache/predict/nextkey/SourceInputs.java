@@ -70,17 +70,7 @@ final class SourceInputs {
     /** Trains the tables with the right candidate, or {@link Step#OTHER}. */
     void learn(Step step, int right) {
         for (int source = 0; source < tables.length; source++) {
-            for (int index = 0; index < step.count; index++) {
-                int state = step.state(index, Layout.tableOfSource(source));
-                if (state == Step.NO_STATE) {
-                    continue;
-                }
-                if (index == right) {
-                    tables[source].hit(state);
-                } else {
-                    tables[source].miss(state);
-                }
-            }
+            tables[source].learn(step, Layout.tableOfSource(source), right);
         }
     }
 }

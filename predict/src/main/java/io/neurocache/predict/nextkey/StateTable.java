@@ -45,6 +45,18 @@ final class StateTable {
         return logits[state];
     }
 
+    /** Records the outcome of each candidate that has a state in a column of the step. */
+    void learn(Step step, int column, int right) {
+        for (int index = 0; index < step.count; index++) {
+            int state = step.state(index, column);
+            if (state != Step.NO_STATE && index == right) {
+                hit(state);
+            } else if (state != Step.NO_STATE) {
+                miss(state);
+            }
+        }
+    }
+
     /** Records that a candidate in this state was the next key; this is not a cache hit. */
     void hit(int state) {
         set(state, probabilities[state] + (1 - probabilities[state]) * nextRate(state));

@@ -2,7 +2,7 @@
  * Predicts a client's next key with a ranker that learns online, off the request path.
  *
  * <pre>{@code
- * Ranker ranker = new Ranker(RankerConfig.DEFAULT);
+ * Ranker ranker = new Ranker(RankerConfig.DEFAULT, List.of());
  * for (Request request : requests) {
  *     ranker.learn(request.client(), request.time(), request.key(), ResourceKind.ofKey(request.key()));
  *     Ranking next = ranker.rank(request.client());

@@ -2,7 +2,7 @@ package io.neurocache.predict.pipeline;
 
 import io.neurocache.base.LruTable;
 import io.neurocache.predict.nextkey.ResourceKind;
-import io.neurocache.predict.prefetch.PrefetchCache;
+import io.neurocache.predict.prefetch.PrefetchPlanner;
 import org.jspecify.annotations.Nullable;
 
 /** What is known about the objects requested last. Confined to one thread. */
@@ -16,8 +16,10 @@ final class KnownObjects {
 
     /** What is known about one object. */
     static final class Known {
-        /** Size in bytes, or {@link PrefetchCache#UNKNOWN} or {@link PrefetchCache#NOT_STORED}. */
-        long bytes = PrefetchCache.UNKNOWN;
+        /**
+         * Size in bytes, or {@link PrefetchPlanner#UNKNOWN} or {@link PrefetchPlanner#NOT_STORED}.
+         */
+        long bytes = PrefetchPlanner.UNKNOWN;
 
         /** Freshness lifetime in seconds when fetched; 0 if never fresh, -1 if unknown. */
         int lifetimeSeconds = -1;
@@ -73,14 +75,12 @@ final class KnownObjects {
         return known;
     }
 
-    /** Returns {@link Known#mayPrefetch}, or false if nothing is known. */
-    boolean mayPrefetch(String key) {
-        Known known = byKey.get(key);
-        return known != null && known.mayPrefetch();
-    }
-
+    /**
+     * Returns the size of an object that may be prefetched, else {@link
+     * PrefetchPlanner#NOT_STORED}.
+     */
     long expectedBytes(String key) {
         Known known = byKey.get(key);
-        return known == null ? PrefetchCache.UNKNOWN : known.bytes;
+        return known != null && known.mayPrefetch() ? known.bytes : PrefetchPlanner.NOT_STORED;
     }
 }

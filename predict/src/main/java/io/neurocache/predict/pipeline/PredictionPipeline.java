@@ -10,7 +10,6 @@ import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerStats;
 import io.neurocache.predict.nextkey.ResourceKind;
 import io.neurocache.predict.pipeline.KnownObjects.Known;
-import io.neurocache.predict.prefetch.PrefetchCache;
 import io.neurocache.predict.prefetch.PrefetchConfig;
 import io.neurocache.predict.prefetch.PrefetchGainEstimator;
 import io.neurocache.predict.prefetch.PrefetchPlanner;
@@ -113,7 +112,7 @@ public final class PredictionPipeline implements Events {
         this.pageLinks = predictors.pageLinks;
         this.other = predictors.other;
         this.linkReader = new LinkReader(LinkParser.Limits.DEFAULT);
-        this.prefetchPlanner = new PrefetchPlanner(prefetches, new KnownCache());
+        this.prefetchPlanner = new PrefetchPlanner(prefetches, cacheAccess, known::expectedBytes);
         this.recorder = recorder;
         this.cacheAccess = cacheAccess;
         this.nanoClock = nanoClock;
@@ -182,7 +181,7 @@ public final class PredictionPipeline implements Events {
             }
         }
         if (how == ResponseKind.NOT_STORED) {
-            object.bytes = PrefetchCache.NOT_STORED;
+            object.bytes = PrefetchPlanner.NOT_STORED;
         } else if (bytes >= 0) {
             object.bytes = bytes;
         }
@@ -313,48 +312,5 @@ public final class PredictionPipeline implements Events {
     /** Returns how long the processing of a response took, without recording. */
     public Histogram steps() {
         return steps;
-    }
-
-    /** The cache, combined with what is known about its objects. */
-    private final class KnownCache implements PrefetchCache {
-        @Override
-        public boolean holds(String key) {
-            return cacheAccess.holds(key);
-        }
-
-        @Override
-        public boolean mayPrefetch(String key) {
-            return known.mayPrefetch(key) && cacheAccess.mayPrefetch(key);
-        }
-
-        @Override
-        public long expectedBytes(String key) {
-            return known.expectedBytes(key);
-        }
-
-        @Override
-        public void touch(String key) {
-            cacheAccess.touch(key);
-        }
-
-        @Override
-        public boolean isBusy() {
-            return cacheAccess.isBusy();
-        }
-
-        @Override
-        public void prefetch(String key) {
-            cacheAccess.prefetch(key);
-        }
-
-        @Override
-        public void prefetchStarted(String key, float odds) {
-            cacheAccess.prefetchStarted(key, odds);
-        }
-
-        @Override
-        public void prefetchEnded(String key, End end) {
-            cacheAccess.prefetchEnded(key, end);
-        }
     }
 }

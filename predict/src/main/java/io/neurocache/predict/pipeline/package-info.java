@@ -4,11 +4,10 @@
  *
  * <pre>{@code
  * EventRing ring = new EventRing(8_192);
- * PredictionPipeline pipeline = new PredictionPipeline(ranker, prefetcher);
  * EventConsumer consumer = new EventConsumer(ring, pipeline);
  * Thread.ofPlatform().name("predict").start(consumer);
  * // On any event loop, for each response:
- * ring.requested(client, seconds, key, kind, bytes);
+ * ring.responseSent(client, millis, key, how, bytes, secondsFresh, waitedMicros);
  * // At the end:
  * consumer.close();
  * }</pre>

@@ -2,37 +2,24 @@ package io.neurocache.predict.prefetch;
 
 /** The cache as seen by the prefetch planner. */
 public interface PrefetchCache {
-    /** Returned by {@link #expectedBytes} for an unknown key. */
-    long UNKNOWN = -1;
-
-    /**
-     * Returned by {@link #expectedBytes} for an object that would not be stored or is too large.
-     */
-    long NOT_STORED = -2;
 
     /** Returns whether the key is stored and fresh, or being fetched. */
     boolean holds(String key);
 
-    /** Returns whether the key may be prefetched. */
+    /** Returns whether the key's route allows prefetching. */
     default boolean mayPrefetch(String key) {
         return true;
     }
 
-    /** Returns the expected size of the key's object in bytes, or one of the two constants. */
-    long expectedBytes(String key);
-
     /** Treats a stored object as if it had just been requested. */
     void touch(String key);
 
-    /** Returns whether the system is currently too busy for prefetching. */
+    /** Returns whether the node or its origins are too busy for prefetching. */
     default boolean isBusy() {
         return false;
     }
 
-    /**
-     * Starts to fetch a key. The cache must then call {@link PrefetchPlanner#arrived} or {@code
-     * failed}.
-     */
+    /** Starts to fetch a key. The cache must then report whether it has arrived or failed. */
     void prefetch(String key);
 
     /**

@@ -3,6 +3,7 @@ package io.neurocache.predict.prefetch;
 import io.neurocache.predict.nextkey.Ranking;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides what to prefetch, and tracks the outcome.
@@ -16,6 +17,12 @@ import java.util.Map;
  * unused.
  */
 public final class PrefetchPlanner {
+    /** The expected size of an object whose size is unknown. */
+    public static final long UNKNOWN = -1;
+
+    /** The expected size of an object that must not be prefetched, or would not be stored. */
+    public static final long NOT_STORED = -2;
+
     private static final int MAX_TRACKED = 8_192;
     private static final int PAUSE_REQUESTS = 10_000;
 
@@ -27,6 +34,7 @@ public final class PrefetchPlanner {
 
     private PrefetchConfig config;
     private final PrefetchCache prefetchCache;
+    private final ToLongFunction<String> expectedBytes;
     private final PrefetchPrecision prefetchPrecision = new PrefetchPrecision();
 
     /** The tracked prefetches, oldest first. */
@@ -69,7 +77,17 @@ public final class PrefetchPlanner {
         }
     }
 
-    public PrefetchPlanner(PrefetchConfig config, PrefetchCache prefetchCache) {
+    /**
+     * Creates a planner.
+     *
+     * @param expectedBytes returns the size of a key's object, {@link #UNKNOWN} or {@link
+     *     #NOT_STORED}
+     */
+    public PrefetchPlanner(
+            PrefetchConfig config,
+            PrefetchCache prefetchCache,
+            ToLongFunction<String> expectedBytes) {
+        this.expectedBytes = expectedBytes;
         this.config = config;
         this.prefetchCache = prefetchCache;
         this.allowance = maxAllowance();
@@ -130,18 +148,18 @@ public final class PrefetchPlanner {
         }
         // A prefetched object that arrived but is no longer held has expired without an event.
         evicted(key);
-        if (!isPaused && !tracked.containsKey(key) && prefetchCache.mayPrefetch(key)) {
+        if (!isPaused && !tracked.containsKey(key)) {
             considerFetching(key, probability);
         }
     }
 
     private void considerFetching(String key, float probability) {
-        long expected = prefetchCache.expectedBytes(key);
-        if (expected == PrefetchCache.NOT_STORED) {
+        long expected = expectedBytes.applyAsLong(key);
+        if (expected == NOT_STORED || !prefetchCache.mayPrefetch(key)) {
             return;
         }
         double mean = meanBytes();
-        long bytes = expected == PrefetchCache.UNKNOWN ? (long) mean : expected;
+        long bytes = expected == UNKNOWN ? (long) mean : expected;
         if (config.rule().isWorth(probability, bytes, mean)) {
             fetch(key, bytes, probability);
         }

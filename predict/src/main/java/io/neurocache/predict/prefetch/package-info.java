@@ -2,7 +2,7 @@
  * Decides which of the likely next objects to prefetch, and measures whether that is worthwhile.
  *
  * <pre>{@code
- * PrefetchPlanner prefetcher = new PrefetchPlanner(PrefetchConfig.THRIFTY, cache);
+ * PrefetchPlanner prefetcher = new PrefetchPlanner(PrefetchConfig.THRIFTY, cache, sizes);
  * for (Request request : requests) {
  *     prefetcher.requested(request.key(), request.size());
  *     ranker.learn(request.client(), request.time(), request.key(), request.kind());

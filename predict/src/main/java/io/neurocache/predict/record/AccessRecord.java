@@ -2,6 +2,7 @@ package io.neurocache.predict.record;
 
 import io.neurocache.base.Check;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response sent to a client.
@@ -44,17 +45,9 @@ public record AccessRecord(
             this.code = code;
         }
 
-        static boolean isCode(int code) {
-            return Arrays.stream(values()).anyMatch(each -> each.code == code);
-        }
-
-        static ResponseKind ofCode(int code) {
-            for (ResponseKind each : values()) {
-                if (each.code == code) {
-                    return each;
-                }
-            }
-            throw new IllegalArgumentException("unknown code: " + code);
+        /** Returns the kind with a code, or null. */
+        static @Nullable ResponseKind ofCode(int code) {
+            return Arrays.stream(values()).filter(each -> each.code == code).findAny().orElse(null);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,7 @@ public final class AccessRecords {
             try {
                 if (Files.size(each) <= RecordLimits.MAX_FILE_BYTES) {
                     ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(each));
-                    count += new Reader(content.order(RecordFormat.ORDER), to).read();
+                    count += read(content.order(RecordFormat.ORDER), to);
                 }
             } catch (NoSuchFileException e) {
                 LOG.debug("{} was deleted in the meantime", each, e);
@@ -46,89 +47,60 @@ public final class AccessRecords {
         return count;
     }
 
-    /** Reads one file. */
-    private static final class Reader {
-        private final ByteBuffer content;
-        private final Consumer<AccessRecord> to;
-        private final List<String> keys = new ArrayList<>();
-        private long startMillis;
-
-        Reader(ByteBuffer content, Consumer<AccessRecord> to) {
-            this.content = content;
-            this.to = to;
+    private static long read(ByteBuffer file, Consumer<AccessRecord> to) {
+        if (file.remaining() < RecordFormat.HEAD_BYTES || file.getLong() != RecordFormat.MAGIC) {
+            return 0;
         }
-
-        long read() {
-            if (content.remaining() < RecordFormat.HEAD_BYTES
-                    || content.getLong() != RecordFormat.MAGIC) {
-                return 0;
+        long startMillis = file.getLong();
+        List<String> keys = new ArrayList<>();
+        long count = 0;
+        for (ByteBuffer entry = next(file); entry != null; entry = next(file)) {
+            if (entry.get(0) == RecordFormat.KEY) {
+                keys.add(UTF_8.decode(entry.position(RecordFormat.KEY_HEAD_BYTES)).toString());
+                continue;
             }
-            startMillis = content.getLong();
-            long count = 0;
-            while (content.hasRemaining()) {
-                int at = content.position();
-                int length = length(at);
-                if (length == 0
-                        || content.remaining() < length
-                        || content.getInt(at + RecordFormat.CHECK_AT)
-                                != RecordFormat.check(content, at, length)) {
-                    return count;
-                }
-                if (content.get(at) == RecordFormat.KEY) {
-                    keys.add(key(at, length));
-                } else if (answer(at)) {
-                    count++;
-                } else {
-                    return count;
-                }
-                content.position(at + length);
+            AccessRecord access = response(entry, keys, startMillis);
+            if (access == null) {
+                break;
             }
-            return count;
+            to.accept(access);
+            count++;
         }
+        return count;
+    }
 
-        /** Returns the length of the entry at an offset in bytes, or 0 if no entry starts there. */
-        private int length(int at) {
-            if (content.remaining() < RecordFormat.KEY_HEAD_BYTES) {
-                return 0;
-            }
-            return switch (content.get(at)) {
-                case RecordFormat.KEY ->
-                        RecordFormat.KEY_HEAD_BYTES + Short.toUnsignedInt(content.getShort(at + 2));
-                case RecordFormat.ANSWER -> RecordFormat.ANSWER_BYTES;
-                default -> 0;
-            };
+    /** Returns the next entry of a file; null if it is incomplete or damaged. */
+    private static @Nullable ByteBuffer next(ByteBuffer file) {
+        if (file.remaining() < RecordFormat.KEY_HEAD_BYTES) {
+            return null;
         }
+        int at = file.position();
+        int length =
+                switch (file.get(at)) {
+                    case RecordFormat.KEY -> RecordFormat.KEY_HEAD_BYTES + file.getChar(at + 2);
+                    case RecordFormat.ANSWER -> RecordFormat.ANSWER_BYTES;
+                    default -> 0;
+                };
+        if (length == 0
+                || file.remaining() < length
+                || file.getInt(at + RecordFormat.CHECK_AT)
+                        != RecordFormat.check(file, at, length)) {
+            return null;
+        }
+        return file.position(at + length).slice(at, length).order(RecordFormat.ORDER);
+    }
 
-        private String key(int at, int length) {
-            byte[] utf8 = new byte[length - RecordFormat.KEY_HEAD_BYTES];
-            content.get(at + RecordFormat.KEY_HEAD_BYTES, utf8);
-            return new String(utf8, UTF_8);
+    private static @Nullable AccessRecord response(
+            ByteBuffer entry, List<String> keys, long startMillis) {
+        AccessRecord.ResponseKind kind = AccessRecord.ResponseKind.ofCode(entry.get(1));
+        int key = entry.getInt(8);
+        int waited = entry.getInt(24);
+        if (kind == null || key < 0 || key >= keys.size() || waited < 0) {
+            return null;
         }
-
-        private boolean answer(int at) {
-            int reference = content.getInt(at + 8);
-            int how = content.get(at + 1);
-            int waited = content.getInt(at + 24);
-            if (reference < 0
-                    || reference >= keys.size()
-                    || !AccessRecord.ResponseKind.isCode(how)
-                    || waited < 0) {
-                return false;
-            }
-            long bytes =
-                    (long) Short.toUnsignedInt(content.getShort(at + 2)) << 32
-                            | Integer.toUnsignedLong(content.getInt(at + 20));
-            to.accept(
-                    new AccessRecord(
-                            startMillis + Integer.toUnsignedLong(content.getInt(at + 16)),
-                            content.getInt(at + 12),
-                            keys.get(reference),
-                            bytes == RecordFormat.UNKNOWN_BYTES
-                                    ? AccessRecord.UNKNOWN_BYTES
-                                    : bytes,
-                            AccessRecord.ResponseKind.ofCode(how),
-                            waited));
-            return true;
-        }
+        long millis = startMillis + Integer.toUnsignedLong(entry.getInt(16));
+        long size = (long) entry.getChar(2) << 32 | Integer.toUnsignedLong(entry.getInt(20));
+        long bytes = size == RecordFormat.UNKNOWN_BYTES ? AccessRecord.UNKNOWN_BYTES : size;
+        return new AccessRecord(millis, entry.getInt(12), keys.get(key), bytes, kind, waited);
     }
 }

@@ -20,7 +20,7 @@ class RankerProperties {
 
     @Property(tries = 60)
     void allProbabilitiesSumToOne(@ForAll("requests") List<Request> requests) {
-        Ranker ranker = new Ranker(TINY);
+        Ranker ranker = new Ranker(TINY, List.of());
         long seconds = 0;
         for (Request request : requests) {
             seconds += request.pause;
@@ -41,7 +41,7 @@ class RankerProperties {
 
     @Property(tries = 20)
     void theTablesNeverGrow(@ForAll("floods") List<Request> requests) {
-        Ranker ranker = new Ranker(TINY);
+        Ranker ranker = new Ranker(TINY, List.of());
         long bytes = ranker.stats().contextBytes();
         for (int i = 0; i < requests.size(); i++) {
             Request request = requests.get(i);

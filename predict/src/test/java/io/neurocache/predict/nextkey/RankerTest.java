@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RankerTest {
     static final RankerConfig SMALL = new RankerConfig(4_096, 4_096, 256, 64, 16, 0);
 
-    private final Ranker ranker = new Ranker(SMALL);
+    private final Ranker ranker = new Ranker(SMALL, List.of());
 
     @Test
     void aKeyThatAlwaysFollowsIsRankedFirst() {
@@ -59,7 +59,7 @@ class RankerTest {
 
     @Test
     void theSameRequestsGiveTheSameRanking() {
-        Ranker other = new Ranker(SMALL);
+        Ranker other = new Ranker(SMALL, List.of());
         for (int i = 0; i < 3_000; i++) {
             long client = i % 7;
             String key = "/" + (i * 31L + i / 5) % 90 + (i % 3 == 0 ? ".html" : ".png");

@@ -22,9 +22,8 @@ final class FakePrefetchCache implements PrefetchCache {
         return held.contains(key);
     }
 
-    @Override
-    public long expectedBytes(String key) {
-        return sizes.getOrDefault(key, UNKNOWN);
+    long expectedBytes(String key) {
+        return sizes.getOrDefault(key, PrefetchPlanner.UNKNOWN);
     }
 
     @Override

@@ -15,7 +15,8 @@ class PrefetchPlannerTest {
     @Test
     void smallObjectsNeedALowerProbabilityThanLargeOnes() {
         PrefetchPlanner prefetchPlanner =
-                new PrefetchPlanner(config(new PrefetchRule(.2f, 4, 24)), cache);
+                new PrefetchPlanner(
+                        config(new PrefetchRule(.2f, 4, 24)), cache, cache::expectedBytes);
         prefetchPlanner.requested("seen", 1_000);
         cache.sizes.put("small", 900L);
         cache.sizes.put("large", 30_000L);
@@ -29,7 +30,8 @@ class PrefetchPlannerTest {
     @Test
     void nothingBelowTheFloorIsPrefetched() {
         PrefetchPlanner prefetchPlanner =
-                new PrefetchPlanner(config(new PrefetchRule(.2f, 4, 24)), cache);
+                new PrefetchPlanner(
+                        config(new PrefetchRule(.2f, 4, 24)), cache, cache::expectedBytes);
         prefetchPlanner.requested("seen", 1_000);
         cache.sizes.put("tiny", 1L);
         prefetchPlanner.consider("tiny", .19f);
@@ -38,7 +40,8 @@ class PrefetchPlannerTest {
 
     @Test
     void cachedObjectsAreTouchedNotPrefetched() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         cache.held.add("cached");
         prefetchPlanner.consider("cached", .5f);
         prefetchPlanner.consider("cached", .01f);
@@ -48,15 +51,17 @@ class PrefetchPlannerTest {
 
     @Test
     void objectsThatCannotBeStoredAreNotPrefetched() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
-        cache.sizes.put("huge", PrefetchCache.NOT_STORED);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
+        cache.sizes.put("huge", PrefetchPlanner.NOT_STORED);
         prefetchPlanner.consider("huge", .99f);
         assertEquals(List.of(), cache.prefetched);
     }
 
     @Test
     void aRunningPrefetchIsNotRepeated() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         prefetchPlanner.consider("a", .5f);
         prefetchPlanner.consider("a", .5f);
         assertEquals(1, prefetchPlanner.stats().prefetches());
@@ -64,7 +69,8 @@ class PrefetchPlannerTest {
 
     @Test
     void everyOutcomeIsCountedOnce() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         for (String key : List.of("used", "late", "evicted", "failed")) {
             prefetchPlanner.consider(key, .5f);
         }
@@ -87,7 +93,8 @@ class PrefetchPlannerTest {
 
     @Test
     void evictingTheReplacedStaleObjectDoesNotEndAPrefetch() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         prefetchPlanner.consider("a", .5f);
         prefetchPlanner.evicted("a");
         prefetchPlanner.arrived("a");
@@ -98,7 +105,8 @@ class PrefetchPlannerTest {
 
     @Test
     void anExpiredUnusedPrefetchMayBeRepeated() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         prefetchPlanner.consider("a", .5f);
         prefetchPlanner.arrived("a");
         prefetchPlanner.consider("a", .5f);
@@ -109,7 +117,7 @@ class PrefetchPlannerTest {
     @Test
     void theBudgetIsAShareOfTheBytesSent() {
         PrefetchPlanner prefetchPlanner =
-                new PrefetchPlanner(new PrefetchConfig(ANY, 2, .5, 0), cache);
+                new PrefetchPlanner(new PrefetchConfig(ANY, 2, .5, 0), cache, cache::expectedBytes);
         prefetchPlanner.requested("seen", 1_000);
         cache.sizes.put("a", 300L);
         cache.sizes.put("b", 300L);
@@ -124,7 +132,8 @@ class PrefetchPlannerTest {
 
     @Test
     void lowPrecisionPausesPrefetchingForAWhile() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         for (int i = 0; i < PrefetchPrecision.MIN_OUTCOMES; i++) {
             assertFalse(prefetchPlanner.stats().isPaused());
             prefetchPlanner.consider("wrong " + i, .9f);
@@ -155,7 +164,8 @@ class PrefetchPlannerTest {
 
     @Test
     void observersAreNotifiedOfEachPrefetchAndItsOutcome() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         for (String key : List.of("used", "late", "evicted", "failed")) {
             prefetchPlanner.consider(key, .5f);
         }
@@ -185,7 +195,8 @@ class PrefetchPlannerTest {
 
     @Test
     void aRefreshHasNoProbabilityAndIsNeverLate() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         assertTrue(prefetchPlanner.refresh("a", 10));
         prefetchPlanner.requested("a", 10);
         assertEquals(List.of("started a NaN"), cache.notifications);
@@ -196,9 +207,10 @@ class PrefetchPlannerTest {
 
     @Test
     void observersAreNotNotifiedOfRejectedCandidates() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         cache.held.add("cached");
-        cache.sizes.put("huge", PrefetchCache.NOT_STORED);
+        cache.sizes.put("huge", PrefetchPlanner.NOT_STORED);
         prefetchPlanner.consider("cached", .5f);
         prefetchPlanner.consider("huge", .99f);
         prefetchPlanner.consider("unlikely", .01f);
@@ -210,7 +222,8 @@ class PrefetchPlannerTest {
 
     @Test
     void anExpiredPrefetchEndsBeforeItIsRepeated() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         prefetchPlanner.consider("a", .5f);
         prefetchPlanner.arrived("a");
         prefetchPlanner.consider("a", .75f);
@@ -220,7 +233,8 @@ class PrefetchPlannerTest {
 
     @Test
     void checkingEvictionsEndsEvictedPrefetches() {
-        PrefetchPlanner prefetchPlanner = new PrefetchPlanner(config(ANY), cache);
+        PrefetchPlanner prefetchPlanner =
+                new PrefetchPlanner(config(ANY), cache, cache::expectedBytes);
         for (String key : List.of("left", "held", "onItsWay")) {
             prefetchPlanner.consider(key, .5f);
         }

@@ -65,14 +65,10 @@ enum LogField {
             "upstream_http_set_cookie",
             "%{set-cookie}o");
 
-    /** Separated by spaces. */
-    private final String names;
+    @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list.
+    final List<String> names;
 
     LogField(String... names) {
-        this.names = String.join(" ", names);
-    }
-
-    List<String> names() {
-        return List.of(names.split(" ", -1));
+        this.names = List.of(names);
     }
 }

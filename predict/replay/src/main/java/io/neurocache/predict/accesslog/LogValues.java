@@ -13,23 +13,12 @@ final class LogValues {
     static final int UNKNOWN = -1;
 
     private static final Map<String, Integer> SLOTS = new HashMap<>();
-
-    /** The slots of each field, from the first to the one after the last. */
-    private static final Map<LogField, Range> RANGES = new EnumMap<>(LogField.class);
+    private static final Map<LogField, int[]> SLOTS_OF = new EnumMap<>(LogField.class);
 
     static {
         for (LogField field : LogField.values()) {
-            int first = SLOTS.size();
-            for (String name : field.names()) {
-                SLOTS.put(name, SLOTS.size());
-            }
-            RANGES.put(field, new Range(first, SLOTS.size()));
-        }
-    }
-
-    private record Range(int from, int to) {
-        static Range of(LogField field) {
-            return Objects.requireNonNull(RANGES.get(field));
+            field.names.forEach(name -> SLOTS.put(name, SLOTS.size()));
+            SLOTS_OF.put(field, field.names.stream().mapToInt(LogValues::slot).toArray());
         }
     }
 
@@ -42,8 +31,7 @@ final class LogValues {
 
     /** Returns whether a slot belongs to a field. */
     static boolean isOf(LogField field, int slot) {
-        Range range = Range.of(field);
-        return slot >= range.from() && slot < range.to();
+        return field.names.stream().anyMatch(name -> slot(name) == slot);
     }
 
     void clear() {
@@ -58,8 +46,7 @@ final class LogValues {
 
     /** Returns the first value of a field; empty if it is absent. Servers write "-" for that. */
     String get(LogField field) {
-        Range range = Range.of(field);
-        for (int slot = range.from(); slot < range.to(); slot++) {
+        for (int slot : Objects.requireNonNull(SLOTS_OF.get(field))) {
             String value = values[slot];
             if (value != null && !value.isEmpty() && !value.equals("-")) {
                 return value;
