@@ -11,6 +11,7 @@ import io.neurocache.edge.client.pool.OriginPool;
 import io.neurocache.edge.client.pool.PeerPool;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
@@ -125,7 +126,7 @@ public final class Edge extends EdgeCore {
     }
 
     private static IoThreads threadsOf(Limits limits) {
-        int count = limits.ioThreads();
+        int count = limits.getInt(Limit.IO_THREADS);
         return count == 0 ? IoThreads.start() : IoThreads.start(IoThreads.Transport.BEST, count);
     }
 
@@ -156,18 +157,18 @@ public final class Edge extends EdgeCore {
         ServerLimits defaults = ServerLimits.defaults();
         ServerLimits serverLimits =
                 new ServerLimits(
-                        limits.maxHeaderBytes(),
-                        limits.maxUriBytes(),
-                        limits.maxConnections() == 0
+                        limits.getInt(Limit.MAX_HEADER),
+                        limits.getInt(Limit.MAX_URI),
+                        limits.getInt(Limit.MAX_CONNECTIONS) == 0
                                 ? defaults.connections()
-                                : limits.maxConnections(),
-                        limits.maxStreams(),
-                        limits.minUploadBytesPerSecond(),
+                                : limits.getInt(Limit.MAX_CONNECTIONS),
+                        limits.getInt(Limit.MAX_STREAMS),
+                        limits.getInt(Limit.MIN_UPLOAD_RATE),
                         defaults.memoryBytes());
         ServerTimeouts timeouts =
                 ServerTimeouts.defaults()
-                        .withHeader(limits.headerTimeout())
-                        .withIdle(limits.idleTimeout());
+                        .withHeader(Duration.ofMillis(limits.get(Limit.HEADER_TIMEOUT)))
+                        .withIdle(Duration.ofMillis(limits.get(Limit.IDLE_TIMEOUT)));
         return ServerOptions.on(config.listen())
                 .withLimits(serverLimits)
                 .withTimeouts(timeouts)

@@ -15,6 +15,7 @@ import io.neurocache.edge.coherence.LocalCache;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.compression.Compressor;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.config.Routes;
@@ -133,7 +134,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         storage.slab(), storage.policy(), observers.evictions(), counters);
         objects =
                 new StoredObjects(
-                        store, cluster.activePurges(), counters, limits.maxVariants(), environment);
+                        store,
+                        cluster.activePurges(),
+                        counters,
+                        limits.getInt(Limit.MAX_VARIANTS),
+                        environment);
         keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
         SyntheticResponses responses = new SyntheticResponses(clock);
         gate = new RouteGate(responses, environment);

@@ -133,7 +133,7 @@ class FillLivesTest {
             channel.freezeTime();
 
             boolean isOverloaded = random.nextInt(4) == 0;
-            Limits limits = Limits.of(Map.of(Limit.MAX_FILLS, isOverloaded ? 3L : 1024L));
+            Limits limits = new Limits(Map.of(Limit.MAX_FILLS, isOverloaded ? 3L : 1024L));
             if (isOverloaded) {
                 SimulatedSite.PATHS.forEach(site::trouble);
             }

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,10 @@ public final class AccessControl {
 
     private static final String FETCH_SITE = "Sec-Fetch-Site";
     private static final String DASHBOARD_PATH = "/ui/";
+
+    /** Has 127.a.b.c in decimal only; other notations are treated as not loopback. */
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)(([^:\\[]*\\.)?localhost|\\[::1]|127(\\.\\d{1,3}){3})(:.*)?");
 
     private final AccessTokens tokens;
     private final BrowserSessions browserSessions;
@@ -269,41 +274,8 @@ public final class AccessControl {
                 : null;
     }
 
-    private static String hostOf(String authority) {
-        if (authority.startsWith("[")) {
-            int end = authority.indexOf(']');
-            return end < 0 ? authority : authority.substring(0, end + 1);
-        }
-        int colon = authority.indexOf(':');
-        return colon < 0 ? authority : authority.substring(0, colon);
-    }
-
     /** Returns whether an authority names this host by loopback. */
     public static boolean isLoopbackHost(String authority) {
-        String name = hostOf(authority).toLowerCase(Locale.ROOT);
-        return name.equals("localhost")
-                || name.endsWith(".localhost")
-                || name.equals("[::1]")
-                || isLoopbackIpv4(name);
-    }
-
-    /** Accepts 127.a.b.c in decimal only; other notations are treated as not loopback. */
-    private static boolean isLoopbackIpv4(String name) {
-        String[] parts = name.split("\\.", -1);
-        if (parts.length != 4 || !parts[0].equals("127")) {
-            return false;
-        }
-        for (String part : parts) {
-            if (part.isEmpty()
-                    || part.length() > 3
-                    || !part.chars().allMatch(AccessControl::isDigit)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isDigit(int c) {
-        return c >= '0' && c <= '9';
+        return LOOPBACK.matcher(authority).matches();
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.edge.access;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.neurocache.edge.http.Tokens;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
@@ -34,7 +35,7 @@ public final class AccessToken {
             throw new IllegalArgumentException(
                     "a token must have " + MIN_CHARS + " to " + MAX_CHARS + " characters");
         }
-        if (!secret.chars().allMatch(AccessToken::isTokenCharacter)) {
+        if (!secret.chars().allMatch(c -> Tokens.isAlphanumericOr("-._~+/=", c))) {
             throw new IllegalArgumentException(
                     "a token may only contain A-Z, a-z, 0-9 and the characters -._~+/=");
         }
@@ -47,13 +48,6 @@ public final class AccessToken {
             return false;
         }
         return MessageDigest.isEqual(secret, candidate.toString().getBytes(US_ASCII));
-    }
-
-    private static boolean isTokenCharacter(int c) {
-        return (c >= 'a' && c <= 'z')
-                || (c >= 'A' && c <= 'Z')
-                || (c >= '0' && c <= '9')
-                || (c < 0x80 && "-._~+/=".indexOf(c) >= 0);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.neurocache.edge.address;
 
+import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -34,11 +35,7 @@ public record AddressRange(InetAddress first, int bits) {
             return new AddressRange(first, first.getAddress().length * Byte.SIZE);
         }
         String bits = text.substring(slash + 1);
-        boolean isNumber =
-                !bits.isEmpty()
-                        && bits.length() <= 3
-                        && bits.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (!isNumber) {
+        if (bits.length() > 3 || Tokens.length(bits) < 0) {
             throw new IllegalArgumentException("\"" + bits + "\" is not a prefix length");
         }
         return new AddressRange(first, Integer.parseInt(bits));

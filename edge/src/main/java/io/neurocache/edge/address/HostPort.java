@@ -1,5 +1,6 @@
 package io.neurocache.edge.address;
 
+import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
@@ -59,16 +60,12 @@ public record HostPort(String host, int port) {
     }
 
     static int parsePort(String text) {
-        boolean digits =
-                !text.isEmpty()
-                        && text.length() <= MAX_PORT_DIGITS
-                        && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        int port = digits ? Integer.parseInt(text) : -1;
+        long port = text.length() > MAX_PORT_DIGITS ? -1 : Tokens.digits(text, Integer.MAX_VALUE);
         if (port < 0 || port > MAX_PORT) {
             throw new IllegalArgumentException(
                     "port \"" + text + "\" is not a number from 0 to 65535");
         }
-        return port;
+        return (int) port;
     }
 
     /**
@@ -125,11 +122,12 @@ public record HostPort(String host, int port) {
         if (host.chars().anyMatch(c -> c > 0x7e)) {
             return "\"" + host + "\" is not ASCII; write an international name in Punycode (xn--)";
         }
-        if (!host.chars().allMatch(HostPort::isHostCharacter)) {
+        // RFC 952 has no underscore, but container networks use it.
+        if (!host.chars().allMatch(c -> Tokens.isAlphanumericOr("-_.", c))) {
             return "\"" + host + "\" is not a host name";
         }
         String last = host.substring(host.lastIndexOf('.') + 1);
-        boolean numeric = !last.isEmpty() && last.chars().allMatch(c -> c >= '0' && c <= '9');
+        boolean numeric = !last.isEmpty() && last.chars().allMatch(Tokens::isDigit);
         if (numeric && !isLiteralAddress(host)) {
             return "\"" + host + "\" is not an IPv4 address";
         }
@@ -146,20 +144,10 @@ public record HostPort(String host, int port) {
         return false;
     }
 
-    /** Accepts the underscore, too: RFC 952 does not, but container networks use it. */
-    private static boolean isHostCharacter(int c) {
-        return (c >= 'a' && c <= 'z')
-                || (c >= 'A' && c <= 'Z')
-                || (c >= '0' && c <= '9')
-                || c == '-'
-                || c == '_'
-                || c == '.';
-    }
-
     static boolean isLiteralAddress(String host) {
         // ofLiteral also accepts "127.1" and "0x7f.1"; allow only four decimal numbers.
         boolean looksV4 =
-                host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'))
+                host.chars().allMatch(c -> c == '.' || Tokens.isDigit(c))
                         && host.chars().filter(c -> c == '.').count() == 3;
         boolean looksV6 = host.indexOf(':') >= 0 && host.indexOf('%') < 0;
         if (!looksV4 && !looksV6) {

@@ -90,30 +90,26 @@ enum HitDecision {
 
     private static HitDecision leased(Reuse reuse) {
         return switch (reuse) {
-            case Reuse.Fresh() -> SERVE;
-            case Reuse.StaleServable(Reuse.Allowance allowance) ->
-                    allowance == Reuse.Allowance.STALE_WHILE_REVALIDATE
-                            ? SERVE_AND_REVALIDATE
-                            : SERVE_STALE;
-            case Reuse.MustRevalidate(Reuse.Cause _) -> VALIDATE;
-            case Reuse.GatewayTimeout() -> GATEWAY_TIMEOUT;
+            case FRESH -> SERVE;
+            case STALE_WHILE_REVALIDATE -> SERVE_AND_REVALIDATE;
+            case MAX_STALE -> SERVE_STALE;
+            case STALE, RESPONSE_NO_CACHE, REQUEST_NO_CACHE, REQUEST_MAX_AGE, REQUEST_MIN_FRESH ->
+                    VALIDATE;
+            case GATEWAY_TIMEOUT -> GATEWAY_TIMEOUT;
         };
     }
 
     /** Decides for a response without an origin: it is served until it expires, then removed. */
     private static HitDecision withoutOrigin(Verdict verdict, Reuse reuse, LeaseRule leaseRule) {
-        boolean isExpired =
-                reuse instanceof Reuse.MustRevalidate(Reuse.Cause cause) && !cause.isByRequest();
-        if (verdict != Verdict.CURRENT || isExpired) {
+        if (verdict != Verdict.CURRENT || reuse.isExpired()) {
             return REMOVE;
         }
         if (leaseRule != LeaseRule.SERVE) {
             return REJECT;
         }
-        return switch (reuse) {
-            case Reuse.Fresh(), Reuse.MustRevalidate(Reuse.Cause _) -> SERVE;
-            case Reuse.StaleServable(Reuse.Allowance _) -> SERVE_STALE;
-            case Reuse.GatewayTimeout() -> GATEWAY_TIMEOUT;
-        };
+        HitDecision decision = leased(reuse);
+        return decision == VALIDATE
+                ? SERVE
+                : decision == SERVE_AND_REVALIDATE ? SERVE_STALE : decision;
     }
 }

@@ -574,9 +574,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
                 new CacheStatus.Forwarded(
                         CacheStatus.Reason.STALE,
                         originStatus,
-                        CacheStatus.NO_TTL,
-                        CacheStatus.Storing.NOT_STORED,
-                        CacheStatus.Collapsing.ALONE,
                         originStatus == CacheStatus.NO_STATUS ? "unreachable" : "stale-if-error");
         onLoop(() -> respond(response, status, Outcome.STALE, ""));
     }

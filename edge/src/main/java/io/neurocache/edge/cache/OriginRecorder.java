@@ -35,7 +35,7 @@ final class OriginRecorder {
     /** Records the response of a fill, unless the request has only joined it. */
     void fetched(CacheRequest cacheRequest, FillResult result) {
         if (result.status() instanceof CacheStatus.Forwarded forwarded
-                && forwarded.collapsing() == CacheStatus.Collapsing.ALONE) {
+                && forwarded.sharing() != CacheStatus.Sharing.COLLAPSED) {
             long millis = microsSince(result.startNanos()) / 1_000;
             history.responded(
                     cacheRequest.key(),
@@ -80,15 +80,7 @@ final class OriginRecorder {
     private Storability.@Nullable Reason reasonOf(
             Exchange exchange, CacheRequest cacheRequest, ResponseHead response) {
         RequestHead request = cacheRequest.head();
-        RequestHead asGet =
-                request.method().equals("HEAD")
-                        ? new RequestHead(
-                                "GET",
-                                request.scheme(),
-                                request.authority(),
-                                request.target(),
-                                request.fields())
-                        : request;
+        RequestHead asGet = request.method().equals("HEAD") ? request.withMethod("GET") : request;
         long now = clock.millis();
         Storability.Decision decision =
                 Storability.decide(

@@ -223,13 +223,9 @@ final class Relay implements OriginListener {
         }
         CacheStatus status =
                 new CacheStatus.Forwarded(
-                        reason,
-                        fromOrigin.status(),
-                        CacheStatus.NO_TTL,
-                        CacheStatus.Storing.NOT_STORED,
-                        CacheStatus.Collapsing.ALONE,
-                        notStored == null ? "" : notStored.detail());
-        fields.add(CacheStatus.NAME, status.after(null));
+                        reason, fromOrigin.status(), notStored == null ? "" : notStored.detail());
+
+        fields.add(CacheStatus.NAME, status.fieldValue());
         return new ResponseHead(fromOrigin.status(), fields.build());
     }
 

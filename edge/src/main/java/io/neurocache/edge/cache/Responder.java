@@ -71,7 +71,7 @@ public final class Responder {
                 "Age", Long.toString(selectedResponse.head().freshness().currentAgeSeconds(now)));
         Supplier<Fields> trailers = () -> Fields.EMPTY;
         if (peer == null) {
-            fields.add(CacheStatus.NAME, cacheStatus.after(null));
+            fields.add(CacheStatus.NAME, cacheStatus.fieldValue());
         } else {
             MemorySegment tags = selectedResponse.head().encodedTags();
             if (tags.byteSize() > 0) {

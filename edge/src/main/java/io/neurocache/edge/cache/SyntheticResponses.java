@@ -96,13 +96,9 @@ public final class SyntheticResponses {
         String kind = failure.kind().name().toLowerCase(Locale.ROOT);
         CacheStatus cacheStatus =
                 new CacheStatus.Forwarded(
-                        CacheStatus.Reason.MISS,
-                        CacheStatus.NO_STATUS,
-                        CacheStatus.NO_TTL,
-                        CacheStatus.Storing.NOT_STORED,
-                        CacheStatus.Collapsing.ALONE,
-                        "origin-" + kind);
-        Fields.Builder more = Fields.builder().add(CacheStatus.NAME, cacheStatus.after(null));
+                        CacheStatus.Reason.MISS, CacheStatus.NO_STATUS, "origin-" + kind);
+
+        Fields.Builder more = Fields.builder().add(CacheStatus.NAME, cacheStatus.fieldValue());
         if (status == 503) {
             more.add("Retry-After", "1");
         }

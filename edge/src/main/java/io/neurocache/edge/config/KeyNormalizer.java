@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.Tokens;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,7 +71,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
         List<String> kept = new ArrayList<>();
         int end;
         for (int start = mark + 1; start < target.length(); start = end + 1) {
-            end = NamedPattern.indexOf(target, '&', start, target.length());
+            end = Tokens.indexOf(target, '&', start, target.length());
             if (start < end && !isIgnored(target, start, end)) {
                 kept.add(target.substring(start, end));
             }
@@ -83,7 +84,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
     }
 
     private boolean isIgnored(String target, int start, int end) {
-        int nameEnd = NamedPattern.indexOf(target, '=', start, end);
+        int nameEnd = Tokens.indexOf(target, '=', start, end);
         for (int index = parameters.size() - 1; index >= 0; index--) {
             Parameters entry = parameters.get(index);
             if (entry.names().matches(target, start, nameEnd)) {
@@ -94,6 +95,6 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
     }
 
     private static String name(String parameter) {
-        return parameter.substring(0, NamedPattern.indexOf(parameter, '=', 0, parameter.length()));
+        return parameter.substring(0, Tokens.indexOf(parameter, '=', 0, parameter.length()));
     }
 }

@@ -99,7 +99,7 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
         int found = 0;
         int end;
         for (int start = from; start < list.length(); start = end + 1) {
-            end = indexOf(list, separator, start, list.length());
+            end = Tokens.indexOf(list, separator, start, list.length());
             while (start < end && list.charAt(start) == ' ') {
                 start++;
             }
@@ -125,7 +125,7 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
     }
 
     private int findInPair(String list, int start, int end) {
-        int nameEnd = indexOf(list, '=', start, end);
+        int nameEnd = Tokens.indexOf(list, '=', start, end);
         if (start == end
                 || !(name.matchesLoosely(list, start, nameEnd)
                         || isOtherName(list, start, nameEnd))) {
@@ -145,10 +145,10 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
             return false;
         }
         String text = decoded(list.substring(start, end));
-        int nameEnd = indexOf(text, '\0', 0, text.length());
+        int nameEnd = Tokens.indexOf(text, '\0', 0, text.length());
         text = text.substring(0, nameEnd).trim();
         return name.matchesLoosely(text)
-                || name.matchesLoosely(text, 0, indexOf(text, '[', 0, text.length()));
+                || name.matchesLoosely(text, 0, Tokens.indexOf(text, '[', 0, text.length()));
     }
 
     private int findValue(boolean isNameAsWritten, String text) {
@@ -168,12 +168,6 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
 
     private static String decoded(String text) {
         return UrlPath.decoded(text.replace('+', ' '));
-    }
-
-    /** Returns the index of a character before {@code end}, or {@code end}. */
-    static int indexOf(String text, char wanted, int start, int end) {
-        int index = text.indexOf(wanted, start, end);
-        return index < 0 ? end : index;
     }
 
     /** Returns the condition without its value, which may be a secret. */

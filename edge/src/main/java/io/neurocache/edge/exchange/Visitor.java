@@ -55,9 +55,7 @@ public record Visitor(
      * @param request the fields of a request that is known to come from a peer
      */
     public static Visitor fromPeer(Fields request) {
-        String field = Objects.requireNonNullElse(request.combined(PeerRequestInfo.NAME), "");
-        Map<String, Item> members =
-                Objects.requireNonNullElse(StructuredDictionary.parse(field), Map.of());
+        Map<String, Item> members = StructuredDictionary.of(request, PeerRequestInfo.NAME);
         String scheme = text(members, "scheme").equals("https") ? "https" : "http";
         List<InetAddress> addresses =
                 Tokens.list(text(members, "for")).stream()

@@ -6,6 +6,7 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Compressor;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
@@ -137,7 +138,7 @@ public final class ActiveFills {
             UpstreamSelector upstreams,
             RequestHistory history,
             Compressor compressor) {
-        this.unattended = new Budget(context.limits().maxFills());
+        this.unattended = new Budget(context.limits().getInt(Limit.MAX_FILLS));
         this.shared =
                 new Shared(
                         objects.store(),

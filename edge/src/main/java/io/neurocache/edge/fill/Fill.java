@@ -8,6 +8,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -470,7 +471,7 @@ final class Fill implements OriginListener {
                                 request.routeIdentity(),
                                 request.head().fields(),
                                 choice.selecting());
-        if (bodyLength > shared.limits().maxBodyBytes()
+        if (bodyLength > shared.limits().get(Limit.MAX_BODY)
                 || !shared.store().fits(placement.key(), meta, bodyLength)) {
             relay(received, bodyLength, Storability.Reason.TOO_LARGE);
             return;

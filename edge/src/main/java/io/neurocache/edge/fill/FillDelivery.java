@@ -42,7 +42,7 @@ final class FillDelivery {
     /** Streams a response that is still being received to all waiting requests. */
     void stream(FillResponse response, ResponseSource source) {
         waiting.takeAll(
-                initiator -> stream(initiator, response, source, CacheStatus.Collapsing.ALONE),
+                initiator -> stream(initiator, response, source, CacheStatus.Sharing.STORED),
                 joined -> share(joined, response, source));
     }
 
@@ -53,7 +53,7 @@ final class FillDelivery {
                 || !purgeGuard.isCurrent()) {
             joined.retry();
         } else {
-            stream(joined, response, source, CacheStatus.Collapsing.COLLAPSED);
+            stream(joined, response, source, CacheStatus.Sharing.COLLAPSED);
         }
     }
 
@@ -61,21 +61,13 @@ final class FillDelivery {
             WaitingRequest receiver,
             FillResponse response,
             ResponseSource source,
-            CacheStatus.Collapsing collapsing) {
+            CacheStatus.Sharing sharing) {
         if (!response.placement().matches(receiver.head().fields())) {
             receiver.retry(response.placement().vary());
             return;
         }
         CacheStatus status =
-                new CacheStatus.Forwarded(
-                        reason,
-                        response.status(),
-                        CacheStatus.NO_TTL,
-                        collapsing == CacheStatus.Collapsing.ALONE
-                                ? CacheStatus.Storing.STORED
-                                : CacheStatus.Storing.NOT_STORED,
-                        collapsing,
-                        source.detail());
+                new CacheStatus.Forwarded(reason, response.status(), sharing, source.detail());
         receiver.serve(
                 new FillResult(
                         response.open(receiver.eventLoop()),

@@ -19,7 +19,6 @@ import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +82,7 @@ final class Validation implements AutoCloseable {
         ResponseHead stored = stored();
         // The body is the old one, so its old tags still describe it.
         purgeGuard.setTags(TagHashes.of(notModified.fields(), purgeGuard.tags()));
-        if (Freshening.validatedBy(List.of(stored), notModified).isEmpty()
+        if (!Freshening.validates(notModified, stored)
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
             slab().remove(stale.handle());
             return null;
@@ -216,14 +215,8 @@ final class Validation implements AutoCloseable {
                             ? SelectedResponse.published(shared.store(), handle, head, request)
                             : SelectedResponse.published(
                                     shared.store(), handle, head, meta, request);
-            CacheStatus status =
-                    new CacheStatus.Forwarded(
-                            CacheStatus.Reason.STALE,
-                            304,
-                            CacheStatus.NO_TTL,
-                            CacheStatus.Storing.NOT_STORED,
-                            CacheStatus.Collapsing.ALONE,
-                            "");
+            CacheStatus status = new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, "");
+
             return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos);
         }
 

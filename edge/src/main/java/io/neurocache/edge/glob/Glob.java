@@ -2,10 +2,9 @@ package io.neurocache.edge.glob;
 
 import io.neurocache.edge.glob.GlobAutomaton.Spelling;
 import io.neurocache.edge.http.UrlPath;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +82,7 @@ public final class Glob {
     private static Glob compile(
             String pattern,
             String source,
-            Function<List<GlobToken>, List<GlobElement>> parser,
+            UnaryOperator<List<GlobElement>> parser,
             Spelling spelling) {
         if (pattern.isEmpty()) {
             throw new IllegalArgumentException("a pattern must not be empty");
@@ -92,11 +91,8 @@ public final class Glob {
             throw new IllegalArgumentException(
                     "a pattern may have at most " + MAX_PATTERN_CHARS + " characters");
         }
-        List<List<GlobElement>> alternatives = new ArrayList<>();
-        for (List<GlobToken> tokens : GlobToken.expand(GlobToken.scan(source))) {
-            alternatives.add(parser.apply(tokens));
-        }
-        return new Glob(pattern, alternatives, spelling);
+        return new Glob(
+                pattern, new GlobScanner(source).scan().stream().map(parser).toList(), spelling);
     }
 
     /**

@@ -67,23 +67,22 @@ sealed interface GlobElement {
     /**
      * Converts the tokens of a pattern without braces to elements; see {@link Glob} for the rules.
      */
-    static List<GlobElement> parse(List<GlobToken> tokens) {
+    static List<GlobElement> parse(List<GlobElement> tokens) {
         List<GlobElement> elements = new ArrayList<>();
         if (isBareExtension(tokens)) {
             // Same as a leading **/ : any number of whole segments.
             elements.add(AnySegments.INSTANCE);
         }
-        boolean leadingSlash = !tokens.isEmpty() && isLiteral(tokens.getFirst(), '/');
-        int index = leadingSlash ? 1 : 0;
+        int index = isAt(tokens, 0, '/') ? 1 : 0;
         while (index < tokens.size()) {
             int stars = 0;
-            while (index < tokens.size() && tokens.get(index) instanceof GlobToken.Stars run) {
-                stars += run.count();
+            while (index < tokens.size() && tokens.get(index) == Star.SEGMENT) {
+                stars++;
                 index++;
             }
             if (stars == 0) {
-                elements.add(((GlobToken.Single) tokens.get(index++)).element());
-            } else if (stars > 1 && startsSegment(elements) && slashAt(tokens, index)) {
+                elements.add(tokens.get(index++));
+            } else if (stars > 1 && startsSegment(elements) && isAt(tokens, index, '/')) {
                 addAnySegments(elements);
                 index++;
             } else {
@@ -94,10 +93,16 @@ sealed interface GlobElement {
     }
 
     /** Converts the tokens of a pattern for texts that are not paths. */
-    static List<GlobElement> parseText(List<GlobToken> tokens) {
-        return tokens.stream()
-                .map(token -> token instanceof GlobToken.Single(GlobElement one) ? one : Star.ANY)
-                .toList();
+    static List<GlobElement> parseText(List<GlobElement> tokens) {
+        List<GlobElement> elements = new ArrayList<>();
+        for (GlobElement token : tokens) {
+            if (token != Star.SEGMENT) {
+                elements.add(token);
+            } else if (elements.isEmpty() || elements.getLast() != Star.ANY) {
+                elements.add(Star.ANY);
+            }
+        }
+        return elements;
     }
 
     /** Zero or more whole segments, each with its slash. */
@@ -116,26 +121,20 @@ sealed interface GlobElement {
         }
     }
 
-    private static boolean isBareExtension(List<GlobToken> tokens) {
+    private static boolean isBareExtension(List<GlobElement> tokens) {
         return tokens.size() >= 2
-                && tokens.get(0) instanceof GlobToken.Stars run
-                && run.count() == 1
-                && isLiteral(tokens.get(1), '.')
-                && tokens.stream().noneMatch(token -> isLiteral(token, '/'));
+                && tokens.get(0) == Star.SEGMENT
+                && isAt(tokens, 1, '.')
+                && !tokens.contains(new Literal('/'));
+    }
+
+    private static boolean isAt(List<GlobElement> tokens, int index, char character) {
+        return index < tokens.size() && tokens.get(index).equals(new Literal(character));
     }
 
     private static boolean startsSegment(List<GlobElement> elements) {
         return elements.isEmpty()
                 || elements.getLast() == AnySegments.INSTANCE
                 || elements.getLast().equals(new Literal('/'));
-    }
-
-    private static boolean slashAt(List<GlobToken> tokens, int index) {
-        return index < tokens.size() && isLiteral(tokens.get(index), '/');
-    }
-
-    private static boolean isLiteral(GlobToken token, char character) {
-        return token instanceof GlobToken.Single(Literal literal)
-                && literal.character() == character;
     }
 }

@@ -1,5 +1,7 @@
 package io.neurocache.edge.glob;
 
+import io.neurocache.base.Check;
+import io.neurocache.edge.glob.GlobElement.Star;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,6 +11,12 @@ import java.util.List;
  * <p>Confined to the thread that compiles the pattern.
  */
 final class GlobScanner {
+    /** The maximum number of plain patterns that the braces of one pattern expand to. */
+    static final int MAX_ALTERNATIVES = 256;
+
+    /** The maximum nesting depth of braces. */
+    static final int MAX_DEPTH = 8;
+
     private final String pattern;
     private int at;
 
@@ -16,62 +24,69 @@ final class GlobScanner {
         this.pattern = pattern;
     }
 
-    List<GlobToken> scan() {
-        List<GlobToken> tokens = sequence(0);
+    /**
+     * Returns the elements of each plain pattern that the braces expand to, with one {@link
+     * Star#SEGMENT} for each star. Their meaning is decided afterwards, because it depends on the
+     * alternative next to them.
+     */
+    List<List<GlobElement>> scan() {
+        List<List<GlobElement>> alternatives = sequence(0);
         if (at < pattern.length()) {
             throw malformed("} without {", at);
         }
-        return tokens;
+        return alternatives;
     }
 
     /** Reads up to the end of the pattern, or inside braces up to the end of the alternative. */
-    private List<GlobToken> sequence(int depth) {
-        List<GlobToken> tokens = new ArrayList<>();
-        while (at < pattern.length()) {
-            char c = pattern.charAt(at);
-            if (c == '}' || (c == ',' && depth > 0)) {
-                return tokens;
+    private List<List<GlobElement>> sequence(int depth) {
+        List<List<GlobElement>> expanded = List.of(List.of());
+        while (at < pattern.length() && peek() != '}' && (peek() != ',' || depth == 0)) {
+            List<List<GlobElement>> choices =
+                    peek() == '{' ? group(depth + 1) : List.of(List.of(element()));
+            checkCount(expanded.size() * choices.size());
+            List<List<GlobElement>> longer = new ArrayList<>();
+            for (List<GlobElement> head : expanded) {
+                for (List<GlobElement> tail : choices) {
+                    longer.add(new ArrayList<>(head));
+                    longer.getLast().addAll(tail);
+                }
             }
-            tokens.add(
-                    switch (c) {
-                        case '*' -> stars();
-                        case '{' -> group(depth + 1);
-                        case '[' -> new GlobToken.Single(characterClass());
-                        case '?' -> questionMark();
-                        default -> new GlobToken.Single(new GlobElement.Literal(character()));
-                    });
+            expanded = longer;
         }
-        return tokens;
+        return expanded;
     }
 
-    private GlobToken stars() {
+    private static void checkCount(int alternatives) {
+        Check.argument(
+                alternatives <= MAX_ALTERNATIVES,
+                "the braces expand to more than " + MAX_ALTERNATIVES + " patterns");
+    }
+
+    private GlobElement element() {
+        if (peek() == '*' || peek() == '?') {
+            return pattern.charAt(at++) == '*'
+                    ? Star.SEGMENT
+                    : GlobElement.CharacterClass.ANY_BUT_SLASH;
+        }
+        return peek() == '[' ? characterClass() : new GlobElement.Literal(character());
+    }
+
+    private List<List<GlobElement>> group(int depth) {
         int start = at;
-        while (at < pattern.length() && pattern.charAt(at) == '*') {
-            at++;
+        if (depth > MAX_DEPTH) {
+            throw malformed("braces are nested deeper than " + MAX_DEPTH, start);
         }
-        return new GlobToken.Stars(at - start);
-    }
-
-    private GlobToken questionMark() {
-        at++;
-        return new GlobToken.Single(GlobElement.CharacterClass.ANY_BUT_SLASH);
-    }
-
-    private GlobToken group(int depth) {
-        int start = at;
-        if (depth > GlobToken.MAX_DEPTH) {
-            throw malformed("braces are nested deeper than " + GlobToken.MAX_DEPTH, start);
-        }
-        List<List<GlobToken>> alternatives = new ArrayList<>();
+        List<List<GlobElement>> alternatives = new ArrayList<>();
         do {
             at++;
-            alternatives.add(sequence(depth));
+            alternatives.addAll(sequence(depth));
+            checkCount(alternatives.size());
         } while (at < pattern.length() && pattern.charAt(at) == ',');
         if (at == pattern.length()) {
             throw malformed("{ is not closed", start);
         }
         at++;
-        return new GlobToken.Group(alternatives);
+        return alternatives;
     }
 
     private GlobElement characterClass() {

@@ -25,8 +25,8 @@ public final class AcceptEncoding {
             String value = request.value(i);
             int end;
             for (int start = 0; start < value.length(); start = end + 1) {
-                end = indexOf(value, ',', start, value.length());
-                int nameEnd = indexOf(value, ';', start, end);
+                end = Tokens.indexOf(value, ',', start, value.length());
+                int nameEnd = Tokens.indexOf(value, ';', start, end);
                 if (isName(value, start, nameEnd, coding)) {
                     return weight(value, nameEnd, end);
                 }
@@ -36,12 +36,6 @@ public final class AcceptEncoding {
             }
         }
         return byStar;
-    }
-
-    /** Returns the index of a character before {@code end}, or {@code end}. */
-    private static int indexOf(String text, char wanted, int from, int end) {
-        int at = text.indexOf(wanted, from, end);
-        return at < 0 ? end : at;
     }
 
     private static int skipBlanks(String text, int from, int end) {
@@ -68,14 +62,10 @@ public final class AcceptEncoding {
         int weight = 0;
         int digit = FULL / 10;
         // After "q=0" and the point.
-        for (int i = at + 4; i < end && digit > 0 && isDigit(text.charAt(i)); i++) {
+        for (int i = at + 4; i < end && digit > 0 && Tokens.isDigit(text.charAt(i)); i++) {
             weight += (text.charAt(i) - '0') * digit;
             digit /= 10;
         }
         return weight;
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
     }
 }

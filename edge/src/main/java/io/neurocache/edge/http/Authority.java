@@ -1,5 +1,7 @@
 package io.neurocache.edge.http;
 
+import java.util.HexFormat;
+
 /**
  * Validates and normalizes the authority of a request (RFC 9110 §4.2, RFC 3986 §3.2). Does not
  * resolve names. Never throws on input.
@@ -62,7 +64,7 @@ public final class Authority {
         int close = authority.indexOf(']');
         for (int i = 1; i < close; i++) {
             char c = authority.charAt(i);
-            if (!isHex(c) && c != ':' && c != '.') {
+            if (!HexFormat.isHexDigit(c) && c != ':' && c != '.') {
                 return -1;
             }
         }
@@ -71,7 +73,8 @@ public final class Authority {
 
     private static int nameEnd(String authority) {
         int at = 0;
-        while (at < authority.length() && isNameChar(authority.charAt(at))) {
+        while (at < authority.length()
+                && Tokens.isAlphanumericOr(NAME_MARKS, authority.charAt(at))) {
             at++;
         }
         return at;
@@ -88,16 +91,5 @@ public final class Authority {
         // RFC 3986 §3.2.3 allows an empty port.
         long number = port.isEmpty() ? 1 : Tokens.digits(port, Integer.MAX_VALUE);
         return number > 0 && number <= MAX_PORT;
-    }
-
-    private static boolean isNameChar(char c) {
-        return (c >= '0' && c <= '9')
-                || (c >= 'a' && c <= 'z')
-                || (c >= 'A' && c <= 'Z')
-                || NAME_MARKS.indexOf(c) >= 0;
-    }
-
-    private static boolean isHex(char c) {
-        return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
     }
 }

@@ -16,8 +16,6 @@ final class FieldCheck {
     /** The Content-Length is not a number, or there are several different ones. */
     static final long BAD_LENGTH = -2;
 
-    private static final long MAX_LENGTH_DIGITS = 18;
-
     private FieldCheck() {}
 
     static @Nullable String syntax(HttpVersion httpVersion, Fields fields) {
@@ -69,24 +67,15 @@ final class FieldCheck {
     static long contentLength(Fields fields) {
         long length = NO_LENGTH;
         for (String line : fields.all("Content-Length")) {
-            int from = 0;
-            while (from <= line.length()) {
-                int comma = line.indexOf(',', from);
-                int to = comma < 0 ? line.length() : comma;
-                long next = oneLength(Tokens.trim(line.substring(from, to)));
-                if (next == BAD_LENGTH || (length != NO_LENGTH && next != length)) {
+            for (String each : line.split(",", -1)) {
+                long next = Tokens.length(Tokens.trim(each));
+                if (next == Tokens.NOT_A_NUMBER || (length != NO_LENGTH && next != length)) {
                     return BAD_LENGTH;
                 }
                 length = next;
-                from = to + 1;
             }
         }
         return length;
-    }
-
-    private static long oneLength(String text) {
-        long length = text.length() > MAX_LENGTH_DIGITS ? -1 : Tokens.digits(text, Long.MAX_VALUE);
-        return length < 0 ? BAD_LENGTH : length;
     }
 
     /** Returns whether Content-Length is a single line with a single number. */

@@ -46,8 +46,7 @@ public final class HopByHop {
      * Returns whether the sender of a request accepts trailers in the response (RFC 9110 §10.1.4).
      */
     public static boolean acceptsTrailers(Fields request) {
-        return request.contains("TE")
-                && Tokens.list(request, "TE").stream().anyMatch("trailers"::equalsIgnoreCase);
+        return Tokens.has(request, "TE", "trailers");
     }
 
     /**

@@ -1,5 +1,11 @@
 package io.neurocache.edge.http;
 
+import io.neurocache.base.Check;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.Month;
+import java.time.Year;
+import java.time.ZoneOffset;
 import java.util.List;
 
 /**
@@ -17,16 +23,11 @@ public final class HttpDate {
 
     private static final List<String> DAYS =
             List.of("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday");
-    private static final String SHORT_DAYS = "MonTueWedThuFriSatSun";
+
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final int IMF_LENGTH = 29;
     private static final int ASCTIME_LENGTH = 24;
     private static final long SECONDS_PER_DAY = 86_400;
-
-    /** Days from 0000-03-01 to 1970-01-01 in the proleptic Gregorian calendar. */
-    private static final long DAYS_TO_EPOCH = 719_468;
-
-    private static final int DAYS_PER_ERA = 146_097;
 
     private HttpDate() {}
 
@@ -108,8 +109,8 @@ public final class HttpDate {
         int month = month(text, at + 4);
         int day = number(text, at + 1, at + 3);
         int timeOfDay = timeOfDay(text, at + 11);
-        long latestYear = yearOf(Math.floorDiv(nowMillis, 1000 * SECONDS_PER_DAY)) + 50;
-        long year = latestYear - Math.floorMod(latestYear - twoDigits, 100);
+        int latestYear = utc(nowMillis).getYear() + 50;
+        int year = latestYear - Math.floorMod(latestYear - twoDigits, 100);
         // A date more than 50 years ahead is in the most recent past year with these digits.
         int dayThen = month == 2 && day == 29 ? 28 : day;
         long fiftyYearsBefore = instant(year - 50, month, dayThen, timeOfDay);
@@ -176,84 +177,38 @@ public final class HttpDate {
         return number;
     }
 
-    private static long instant(long year, int month, int day, int timeOfDay) {
+    private static long instant(int year, int month, int day, int timeOfDay) {
         boolean valid =
                 year >= 0
                         && month > 0
                         && day > 0
                         && timeOfDay >= 0
-                        && day <= daysInMonth(year, month);
+                        && day <= Month.of(month).length(Year.isLeap(year));
         if (!valid) {
             return INVALID;
         }
-        return (daysFromEpoch(year, month, day) * SECONDS_PER_DAY + timeOfDay) * 1000;
-    }
-
-    private static int daysInMonth(long year, int month) {
-        return switch (month) {
-            case 2 -> year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28;
-            case 4, 6, 9, 11 -> 30;
-            default -> 31;
-        };
-    }
-
-    /** Counts years from March, so that the leap day is the last day of its year. */
-    private static long daysFromEpoch(long year, int month, int day) {
-        long marchYear = month <= 2 ? year - 1 : year;
-        long era = Math.floorDiv(marchYear, 400);
-        long yearOfEra = marchYear - era * 400;
-        long dayOfYear = (153L * ((month + 9) % 12) + 2) / 5 + day - 1;
-        long dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear;
-        return era * DAYS_PER_ERA + dayOfEra - DAYS_TO_EPOCH;
-    }
-
-    private static long yearOf(long daysFromEpoch) {
-        return packedDate(daysFromEpoch) >> 16;
-    }
-
-    /** Returns year, month and day, packed as {@code year << 16 | month << 8 | day}. */
-    private static long packedDate(long daysFromEpoch) {
-        long shifted = daysFromEpoch + DAYS_TO_EPOCH;
-        long era = Math.floorDiv(shifted, DAYS_PER_ERA);
-        long dayOfEra = shifted - era * DAYS_PER_ERA;
-        long yearOfEra =
-                (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365;
-        long dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
-        long marchMonth = (5 * dayOfYear + 2) / 153;
-        long day = dayOfYear - (153 * marchMonth + 2) / 5 + 1;
-        long month = marchMonth < 10 ? marchMonth + 3 : marchMonth - 9;
-        long year = era * 400 + yearOfEra + (month <= 2 ? 1 : 0);
-        return year << 16 | month << 8 | day;
+        return (LocalDate.of(year, month, day).toEpochDay() * SECONDS_PER_DAY + timeOfDay) * 1000;
     }
 
     /** Formats a time in the preferred format. The year must be 0 to 9999. */
     public static String format(long epochMillis) {
+        LocalDateTime time = utc(epochMillis);
+        Check.argument(
+                time.getYear() >= 0 && time.getYear() <= 9999, "the year must have four digits");
+        // A DateTimeFormatter would load locale data for the names.
         StringBuilder text = new StringBuilder(IMF_LENGTH);
-        append(text, epochMillis);
-        return text.toString();
+        text.append(DAYS.get(time.getDayOfWeek().getValue() - 1), 0, 3).append(", ");
+        appendTwoDigits(text, time.getDayOfMonth()).append(' ');
+        text.append(MONTHS, 3 * time.getMonthValue() - 3, 3 * time.getMonthValue()).append(' ');
+        appendTwoDigits(text, time.getYear() / 100);
+        appendTwoDigits(text, time.getYear() % 100).append(' ');
+        appendTwoDigits(text, time.getHour()).append(':');
+        appendTwoDigits(text, time.getMinute()).append(':');
+        return appendTwoDigits(text, time.getSecond()).append(" GMT").toString();
     }
 
-    /** Appends a time in the preferred format. Does not allocate. */
-    public static void append(StringBuilder text, long epochMillis) {
-        long seconds = Math.floorDiv(epochMillis, 1000L);
-        long days = Math.floorDiv(seconds, SECONDS_PER_DAY);
-        int timeOfDay = (int) (seconds - days * SECONDS_PER_DAY);
-        long date = packedDate(days);
-        int year = (int) (date >> 16);
-        if (year < 0 || year > 9999) {
-            throw new IllegalArgumentException("the year must have four digits");
-        }
-        // Day 0 of the epoch was a Thursday, the fourth name in the table.
-        int weekday = (int) Math.floorMod(days + 3, 7L);
-        int month = (int) (date >> 8 & 0xff) - 1;
-        text.append(SHORT_DAYS, weekday * 3, weekday * 3 + 3).append(", ");
-        appendTwoDigits(text, (int) (date & 0xff)).append(' ');
-        text.append(MONTHS, month * 3, month * 3 + 3).append(' ');
-        appendTwoDigits(text, year / 100);
-        appendTwoDigits(text, year % 100).append(' ');
-        appendTwoDigits(text, timeOfDay / 3600).append(':');
-        appendTwoDigits(text, timeOfDay / 60 % 60).append(':');
-        appendTwoDigits(text, timeOfDay % 60).append(" GMT");
+    private static LocalDateTime utc(long epochMillis) {
+        return LocalDateTime.ofEpochSecond(Math.floorDiv(epochMillis, 1000), 0, ZoneOffset.UTC);
     }
 
     private static StringBuilder appendTwoDigits(StringBuilder text, int number) {

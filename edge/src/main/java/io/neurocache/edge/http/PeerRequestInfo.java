@@ -1,6 +1,5 @@
 package io.neurocache.edge.http;
 
-import io.neurocache.edge.http.StructuredDictionary.BooleanItem;
 import io.neurocache.edge.http.StructuredDictionary.ByteSequenceItem;
 import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
 import java.util.Map;
@@ -28,11 +27,8 @@ public record PeerRequestInfo(
 
     /** Parses the field of a request; null if it is absent or not valid. */
     public static @Nullable PeerRequestInfo of(Fields request) {
-        String field = request.contains(NAME) ? request.combined(NAME) : null;
-        Map<String, StructuredDictionary.Item> members =
-                field == null ? null : StructuredDictionary.parse(field);
-        if (members == null
-                || !(members.get("member") instanceof IntegerItem(long member))
+        Map<String, StructuredDictionary.Item> members = StructuredDictionary.of(request, NAME);
+        if (!(members.get("member") instanceof IntegerItem(long member))
                 || !(members.get("ordered") instanceof IntegerItem(long ordered))
                 || !(members.get("origins") instanceof IntegerItem(long routeIdentity))
                 || member < 1
@@ -44,17 +40,13 @@ public record PeerRequestInfo(
                 (int) member,
                 ordered,
                 routeIdentity,
-                isSet(members, "page"),
+                StructuredDictionary.TRUE.equals(members.get("page")),
                 members.get("key") instanceof ByteSequenceItem(String base64) ? base64 : "");
     }
 
     /** Returns a request without the field. */
     public static RequestHead removeFrom(RequestHead request) {
         return request.withFields(request.fields().toBuilder().remove(NAME).build());
-    }
-
-    private static boolean isSet(Map<String, StructuredDictionary.Item> members, String name) {
-        return members.get(name) instanceof BooleanItem(boolean value) && value;
     }
 
     public String fieldValue() {

@@ -1,6 +1,5 @@
 package io.neurocache.edge.http;
 
-import io.neurocache.edge.http.StructuredDictionary.BooleanItem;
 import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -32,11 +31,9 @@ public record PeerResponseInfo(
 
     /** Parses the field of a response; null if it is absent or not valid. */
     public static @Nullable PeerResponseInfo of(Fields response) {
-        String field = response.combined(PeerRequestInfo.NAME);
         Map<String, StructuredDictionary.Item> members =
-                field == null ? null : StructuredDictionary.parse(field);
-        if (members == null
-                || !(members.get("member") instanceof IntegerItem(long member))
+                StructuredDictionary.of(response, PeerRequestInfo.NAME);
+        if (!(members.get("member") instanceof IntegerItem(long member))
                 || member < 1
                 || member > Integer.MAX_VALUE) {
             return null;
@@ -51,15 +48,11 @@ public record PeerResponseInfo(
         return new PeerResponseInfo(
                 (int) member,
                 asOfIndex,
-                isSet(members, "fetched"),
-                isSet(members, "upload"),
+                StructuredDictionary.TRUE.equals(members.get("fetched")),
+                StructuredDictionary.TRUE.equals(members.get("upload")),
                 members.get("crc") instanceof IntegerItem(long crc)
                         ? OptionalInt.of((int) crc)
                         : OptionalInt.empty());
-    }
-
-    private static boolean isSet(Map<String, StructuredDictionary.Item> members, String name) {
-        return members.get(name) instanceof BooleanItem(boolean value) && value;
     }
 
     public String fieldValue() {

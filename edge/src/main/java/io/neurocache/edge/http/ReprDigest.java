@@ -36,11 +36,8 @@ public record ReprDigest(String base64) {
      * invalid one (ignored as a whole, RFC 9651 §4.2), or one without a SHA-256.
      */
     public static @Nullable ReprDigest of(Fields fields) {
-        String field = fields.combined(NAME);
-        Map<String, StructuredDictionary.Item> members =
-                field == null ? null : StructuredDictionary.parse(field);
-        if (members == null
-                || !(members.get(ALGORITHM) instanceof ByteSequenceItem(String sequence))) {
+        Map<String, StructuredDictionary.Item> members = StructuredDictionary.of(fields, NAME);
+        if (!(members.get(ALGORITHM) instanceof ByteSequenceItem(String sequence))) {
             return null;
         }
         byte[] hash = decoded(sequence);

@@ -22,6 +22,10 @@ public record RequestHead(
         return new RequestHead(method, scheme, authority, target, otherFields);
     }
 
+    public RequestHead withMethod(String otherMethod) {
+        return new RequestHead(otherMethod, scheme, authority, target, fields);
+    }
+
     /** Returns whether the method is safe (RFC 9110 §9.2.1). */
     public boolean isSafe() {
         return switch (method) {

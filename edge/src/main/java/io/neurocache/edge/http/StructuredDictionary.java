@@ -2,11 +2,14 @@ package io.neurocache.edge.http;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a Dictionary of Structured Fields (RFC 9651 §4.2.2). Confined to one call. Never throws on
- * input: if any part is invalid, the result is null.
+ * input: if any part is invalid, it has no members.
  *
  * <p>Values of types that no supported field uses (decimals, dates, display strings, inner lists)
  * are validated and returned as {@link Other}. Parameters are validated and dropped.
@@ -34,11 +37,22 @@ public final class StructuredDictionary {
     /** A valid value of another type. */
     record Other() implements Item {}
 
-    private static final Item TRUE = new BooleanItem(true);
+    /** The value of a key alone. */
+    static final Item TRUE = new BooleanItem(true);
+
     private static final Item OTHER = new Other();
     private static final int MAX_INTEGER_DIGITS = 15;
-    private static final int MAX_DECIMAL_WHOLE_DIGITS = 12;
-    private static final int MAX_DECIMAL_FRACTION_DIGITS = 3;
+
+    // Their repetitions are possessive, so they take linear time and no stack.
+    private static final Pattern STRING =
+            Pattern.compile("\"((?:[ -~&&[^\"\\\\]]|\\\\[\"\\\\])*+)\"");
+    private static final Pattern TOKEN = Pattern.compile("([A-Za-z*][-!#$%&'*+.^`|~:/\\w]*+)");
+    private static final Pattern BYTES = Pattern.compile(":([A-Za-z0-9+/=]*+):");
+    private static final Pattern BOOLEAN = Pattern.compile("\\?([01])");
+    private static final Pattern DECIMAL = Pattern.compile("(-?\\d{1,12}+\\.\\d{1,3}+)");
+    private static final Pattern DATE = Pattern.compile("@(-?\\d{1,15}+)");
+    private static final Pattern DISPLAY_STRING =
+            Pattern.compile("%\"((?:[ -~&&[^\"%]]|%[0-9a-f]{2})*+)\"");
 
     private final String text;
     private int at;
@@ -48,11 +62,14 @@ public final class StructuredDictionary {
     }
 
     /**
-     * Returns the members in order, with the last value of each key, or null if the text is not
-     * valid.
+     * Returns the members of a field in order, with the last value of each key; none if it is
+     * absent or not valid.
      */
-    static @Nullable public Map<String, Item> parse(String text) {
-        return new StructuredDictionary(text).dictionary();
+    public static Map<String, Item> of(Fields fields, String name) {
+        String text = fields.combined(name);
+        Map<String, Item> members =
+                text == null ? null : new StructuredDictionary(text).dictionary();
+        return members == null ? Map.of() : members;
     }
 
     private @Nullable Map<String, Item> dictionary() {
@@ -106,7 +123,7 @@ public final class StructuredDictionary {
         if (first != '*' && !isLower(first)) {
             return null;
         }
-        while (isLower(peek()) || isDigit(peek()) || "_-.*".indexOf(peek()) >= 0) {
+        while (isLower(peek()) || Tokens.isDigit(peek()) || "_-.*".indexOf(peek()) >= 0) {
             at++;
         }
         return text.substring(start, at);
@@ -144,142 +161,50 @@ public final class StructuredDictionary {
         return null;
     }
 
+    /** Reads an item. The caller rejects what follows unless it is a separator. */
     private @Nullable Item bareItem() {
-        char c = peek();
-        if (c == '-' || isDigit(c)) {
-            return number();
-        }
-        if (c == '"') {
-            return string();
-        }
-        if (c == '*' || isLower(c) || (c >= 'A' && c <= 'Z')) {
-            return token();
-        }
-        return switch (c) {
-            case '?' -> bool();
-            case ':' -> byteSequence();
-            case '@' -> date();
-            case '%' -> displayString();
-            default -> null;
+        return switch (peek()) {
+            case '"' -> read(STRING, content -> new StringItem(unescaped(content)));
+            case '?' -> read(BOOLEAN, digit -> new BooleanItem(digit.equals("1")));
+            case ':' -> read(BYTES, ByteSequenceItem::new);
+            case '@' -> read(DATE, _ -> OTHER);
+            case '%' -> read(DISPLAY_STRING, _ -> OTHER);
+            default ->
+                    peek() == '-' || Tokens.isDigit(peek())
+                            ? number()
+                            : read(TOKEN, TokenItem::new);
         };
     }
 
+    private @Nullable Item read(Pattern syntax, Function<String, Item> ofContent) {
+        Matcher matcher = syntax.matcher(text).region(at, text.length());
+        if (!matcher.lookingAt()) {
+            return null;
+        }
+        at = matcher.end();
+        return ofContent.apply(matcher.group(1));
+    }
+
+    private static String unescaped(String content) {
+        return content.indexOf('\\') < 0 ? content : content.replaceAll("\\\\(.)", "$1");
+    }
+
     private @Nullable Item number() {
-        boolean negative = take('-');
         int start = at;
-        while (isDigit(peek())) {
+        int digits = take('-') ? start + 1 : start;
+        while (Tokens.isDigit(peek())) {
             at++;
         }
-        int whole = at - start;
-        if (whole == 0 || whole > MAX_INTEGER_DIGITS) {
-            return null;
+        if (peek() == '.') {
+            at = start;
+            return read(DECIMAL, _ -> OTHER);
         }
-        if (!take('.')) {
-            long value = Long.parseLong(text, start, at, 10);
-            return new IntegerItem(negative ? -value : value);
-        }
-        int point = at;
-        while (isDigit(peek())) {
-            at++;
-        }
-        int fraction = at - point;
-        boolean valid =
-                whole <= MAX_DECIMAL_WHOLE_DIGITS
-                        && fraction > 0
-                        && fraction <= MAX_DECIMAL_FRACTION_DIGITS;
-        return valid ? OTHER : null;
-    }
-
-    private @Nullable Item string() {
-        StringBuilder content = new StringBuilder();
-        for (at++; at < text.length(); at++) {
-            char c = text.charAt(at);
-            if (c == '"') {
-                at++;
-                return new StringItem(content.toString());
-            }
-            if (c == '\\') {
-                at++;
-                c = peek();
-                if (c != '"' && c != '\\') {
-                    return null;
-                }
-            }
-            if (c < 0x20 || c >= 0x7f) {
-                return null;
-            }
-            content.append(c);
-        }
-        return null;
-    }
-
-    private Item token() {
-        int start = at;
-        while (Tokens.isTokenChar(peek()) || peek() == ':' || peek() == '/') {
-            at++;
-        }
-        return new TokenItem(text.substring(start, at));
-    }
-
-    private @Nullable Item bool() {
-        at++;
-        if (take('1')) {
-            return TRUE;
-        }
-        return take('0') ? new BooleanItem(false) : null;
-    }
-
-    private @Nullable Item byteSequence() {
-        int start = at + 1;
-        for (at++; at < text.length(); at++) {
-            char c = text.charAt(at);
-            if (c == ':') {
-                at++;
-                return new ByteSequenceItem(text.substring(start, at - 1));
-            }
-            if (!isDigit(c) && !isLower(c) && !(c >= 'A' && c <= 'Z') && "+/=".indexOf(c) < 0) {
-                return null;
-            }
-        }
-        return null;
-    }
-
-    private @Nullable Item date() {
-        at++;
-        return number() instanceof IntegerItem ? OTHER : null;
-    }
-
-    private @Nullable Item displayString() {
-        at++;
-        if (!take('"')) {
-            return null;
-        }
-        for (; at < text.length(); at++) {
-            char c = text.charAt(at);
-            if (c == '"') {
-                at++;
-                return OTHER;
-            }
-            if (c < 0x20 || c >= 0x7f) {
-                return null;
-            }
-            if (c == '%' && !(isLowerHex(at + 1) && isLowerHex(at + 2))) {
-                return null;
-            }
-        }
-        return null;
-    }
-
-    private boolean isLowerHex(int index) {
-        char c = index < text.length() ? text.charAt(index) : 0;
-        return isDigit(c) || (c >= 'a' && c <= 'f');
+        return at == digits || at - digits > MAX_INTEGER_DIGITS
+                ? null
+                : new IntegerItem(Long.parseLong(text, start, at, 10));
     }
 
     private static boolean isLower(char c) {
         return c >= 'a' && c <= 'z';
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
     }
 }

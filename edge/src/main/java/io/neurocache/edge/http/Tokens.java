@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +120,38 @@ public final class Tokens {
         return c == ' ' || c == '\t';
     }
 
+    /** Returns whether a char or byte is an ASCII digit. */
+    public static boolean isDigit(int c) {
+        return c >= '0' && c <= '9';
+    }
+
+    /** Returns whether a char or byte is an ASCII letter or digit, or one of some marks. */
+    public static boolean isAlphanumericOr(String marks, int c) {
+        return isDigit(c)
+                || (c >= 'a' && c <= 'z')
+                || (c >= 'A' && c <= 'Z')
+                || marks.indexOf(c) >= 0;
+    }
+
+    /** Returns the index of a character before {@code end}, or {@code end}. */
+    public static int indexOf(String text, char wanted, int start, int end) {
+        int index = text.indexOf(wanted, start, end);
+        return index < 0 ? end : index;
+    }
+
+    /**
+     * Parses a Content-Length (RFC 9110 §8.6) of up to 18 digits, or returns {@link #NOT_A_NUMBER}.
+     */
+    public static long length(String text) {
+        return text.length() > 18 ? NOT_A_NUMBER : digits(text, Long.MAX_VALUE);
+    }
+
+    /** Returns whether a list field has an element, in any case. */
+    public static boolean has(Fields fields, String name, String element) {
+        return fields.contains(name)
+                && list(fields, name).stream().anyMatch(element::equalsIgnoreCase);
+    }
+
     /**
      * Parses a decimal number. Returns {@code max} if it is larger, or {@link #NOT_A_NUMBER} if the
      * text is empty or contains anything but digits.
@@ -144,7 +175,7 @@ public final class Tokens {
     public static List<String> list(@Nullable String value) {
         List<String> elements = new ArrayList<>(4);
         if (value != null) {
-            forEachElement(value, elements::add);
+            split(value, elements);
         }
         return elements;
     }
@@ -154,18 +185,17 @@ public final class Tokens {
         List<String> elements = new ArrayList<>(4);
         for (int i = 0; i < fields.count(); i++) {
             if (fields.name(i).equalsIgnoreCase(name)) {
-                forEachElement(fields.value(i), elements::add);
+                split(fields.value(i), elements);
             }
         }
         return elements;
     }
 
     /**
-     * Calls the visitor with each non-empty element of a list, trimmed. Commas inside quoted
-     * strings do not separate. An unclosed quote is an ordinary char, so it cannot hide the
-     * elements after it.
+     * Adds each non-empty element of a list, trimmed. Commas inside quoted strings do not separate.
+     * An unclosed quote is an ordinary char, so it cannot hide the elements after it.
      */
-    public static void forEachElement(String value, Consumer<String> visitor) {
+    private static void split(String value, List<String> elements) {
         int start = 0;
         int at = 0;
         boolean mayQuote = true;
@@ -180,18 +210,18 @@ public final class Tokens {
                 continue;
             }
             if (c == ',') {
-                visit(value.substring(start, at), visitor);
+                add(value.substring(start, at), elements);
                 start = at + 1;
             }
             at++;
         }
-        visit(value.substring(start), visitor);
+        add(value.substring(start), elements);
     }
 
-    private static void visit(String element, Consumer<String> visitor) {
+    private static void add(String element, List<String> elements) {
         String trimmed = trim(element);
         if (!trimmed.isEmpty()) {
-            visitor.accept(trimmed);
+            elements.add(trimmed);
         }
     }
 

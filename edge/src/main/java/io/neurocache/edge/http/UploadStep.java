@@ -32,14 +32,9 @@ public record UploadStep(Kind kind, long version, long index) {
 
     /** Parses the fields of a request; null if they have no valid step. */
     public static @Nullable UploadStep of(Fields request) {
-        String field =
-                request.contains(PeerRequestInfo.NAME)
-                        ? request.combined(PeerRequestInfo.NAME)
-                        : null;
         Map<String, StructuredDictionary.Item> members =
-                field == null ? null : StructuredDictionary.parse(field);
-        if (members != null
-                && members.get("upload") instanceof StringItem(String name)
+                StructuredDictionary.of(request, PeerRequestInfo.NAME);
+        if (members.get("upload") instanceof StringItem(String name)
                 && members.get("version") instanceof IntegerItem(long version)
                 && members.get("index") instanceof IntegerItem(long index)
                 && version >= 0) {

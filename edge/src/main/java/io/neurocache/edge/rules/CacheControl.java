@@ -2,10 +2,19 @@ package io.neurocache.edge.rules;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.StructuredDictionary;
+import io.neurocache.edge.http.StructuredDictionary.BooleanItem;
+import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
+import io.neurocache.edge.http.StructuredDictionary.Item;
+import io.neurocache.edge.http.StructuredDictionary.StringItem;
+import io.neurocache.edge.http.StructuredDictionary.TokenItem;
 import io.neurocache.edge.http.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongBinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +33,18 @@ public final class CacheControl {
 
     private static final String CACHE_CONTROL = "Cache-Control";
     private static final String CDN_CACHE_CONTROL = "CDN-Cache-Control";
+    private static final Set<String> DURATIONS =
+            Set.of("max-age", "s-maxage", "stale-while-revalidate", "stale-if-error");
+    private static final Set<String> FLAGS =
+            Set.of(
+                    "no-store",
+                    "no-cache",
+                    "private",
+                    "public",
+                    "must-revalidate",
+                    "proxy-revalidate",
+                    "must-understand",
+                    "immutable");
 
     private CacheControl() {}
 
@@ -67,7 +88,6 @@ public final class CacheControl {
             boolean mustRevalidate,
             boolean proxyRevalidate,
             boolean mustUnderstand,
-            boolean immutable,
             long maxAge,
             long sharedMaxAge,
             long staleWhileRevalidate,
@@ -83,19 +103,22 @@ public final class CacheControl {
     /** Parses the directives of a request. Without any, {@code Pragma: no-cache} counts (§5.4). */
     public static Request ofRequest(Fields fields) {
         if (!fields.contains(CACHE_CONTROL)) {
-            boolean pragma =
-                    fields.contains("Pragma")
-                            && Tokens.list(fields, "Pragma").stream()
-                                    .anyMatch("no-cache"::equalsIgnoreCase);
-            return pragma
+            return Tokens.has(fields, "Pragma", "no-cache")
                     ? new Request(true, false, false, ABSENT, ABSENT, ABSENT, ABSENT)
                     : Request.NONE;
         }
-        RequestReader reader = new RequestReader();
-        for (String element : Tokens.list(fields, CACHE_CONTROL)) {
-            reader.read(Directive.parse(element));
-        }
-        return reader.result();
+        Directives all = Directives.of(fields);
+        return new Request(
+                all.has("no-cache"),
+                all.has("no-store"),
+                all.has("only-if-cached"),
+                all.seconds("max-age"),
+                all.strictest(
+                        "max-stale",
+                        Math::min,
+                        each -> each.isBare() ? MAX_DELTA_SECONDS : each.seconds(0)),
+                all.strictest("min-fresh", Math::max, each -> each.seconds(MAX_DELTA_SECONDS)),
+                all.seconds("stale-if-error"));
     }
 
     /**
@@ -103,35 +126,55 @@ public final class CacheControl {
      * (RFC 9213 §2.2), otherwise those of Cache-Control.
      */
     public static Response ofResponse(Fields fields) {
-        String targeted = fields.combined(CDN_CACHE_CONTROL);
-        if (targeted != null) {
-            Response response = ofTargeted(targeted);
-            if (response != null) {
-                return response;
-            }
-        }
-        ResponseReader reader = new ResponseReader();
-        for (String element : Tokens.list(fields, CACHE_CONTROL)) {
-            reader.read(Directive.parse(element));
-        }
-        return reader.result(false);
+        Directives targeted = targeted(fields);
+        Directives all = targeted == null ? Directives.of(fields) : targeted;
+        return new Response(
+                all.has("no-store"),
+                all.has("no-cache", each -> each.fieldNames().isEmpty()),
+                all.fieldNames("no-cache"),
+                all.has("private", each -> each.fieldNames().isEmpty()),
+                all.fieldNames("private"),
+                all.has("public", each -> !each.malformed),
+                all.has("must-revalidate"),
+                all.has("proxy-revalidate"),
+                all.has("must-understand", each -> !each.malformed),
+                all.seconds("max-age"),
+                all.seconds("s-maxage"),
+                all.seconds("stale-while-revalidate"),
+                all.seconds("stale-if-error"),
+                targeted != null);
     }
 
     /**
-     * Returns null if the field is empty, not a dictionary, or has a known member of a wrong type.
+     * Returns the directives of CDN-Cache-Control; null if it is empty, not a dictionary, or has a
+     * known member of a wrong type.
      */
-    private static @Nullable Response ofTargeted(String value) {
-        Map<String, StructuredDictionary.Item> members = StructuredDictionary.parse(value);
-        if (members == null || members.isEmpty()) {
-            return null;
-        }
-        ResponseReader reader = new ResponseReader();
-        for (Map.Entry<String, StructuredDictionary.Item> member : members.entrySet()) {
-            if (!reader.readTargeted(member.getKey(), member.getValue())) {
-                return null;
+    private static @Nullable Directives targeted(Fields fields) {
+        Map<String, Item> members = StructuredDictionary.of(fields, CDN_CACHE_CONTROL);
+        List<Directive> list = new ArrayList<>();
+        for (Map.Entry<String, Item> member : members.entrySet()) {
+            String name = member.getKey();
+            boolean mayNameFields = name.equals("no-cache") || name.equals("private");
+            switch (member.getValue()) {
+                case IntegerItem(long seconds) when DURATIONS.contains(name) ->
+                        list.add(new Directive(name, Long.toString(Math.max(0, seconds)), false));
+                case StringItem(String names) when mayNameFields ->
+                        list.add(new Directive(name, names, false));
+                case TokenItem(String field) when mayNameFields ->
+                        list.add(new Directive(name, field, false));
+                case BooleanItem(boolean isSet) when FLAGS.contains(name) -> {
+                    if (isSet) {
+                        list.add(new Directive(name, "", false));
+                    }
+                }
+                default -> {
+                    if (DURATIONS.contains(name) || FLAGS.contains(name)) {
+                        return null;
+                    }
+                }
             }
         }
-        return reader.result(true);
+        return members.isEmpty() ? null : new Directives(list);
     }
 
     /**
@@ -166,174 +209,64 @@ public final class CacheControl {
                     malformed ? Tokens.NOT_A_NUMBER : Tokens.digits(argument, MAX_DELTA_SECONDS);
             return seconds == Tokens.NOT_A_NUMBER ? ifInvalid : seconds;
         }
+
+        boolean isBare() {
+            return argument.isEmpty() && !malformed;
+        }
+
+        /** Returns the field names of a qualified directive; none if it is not qualified. */
+        List<String> fieldNames() {
+            List<String> listed = Tokens.list(argument);
+            return !malformed && listed.stream().allMatch(Tokens::isToken) ? listed : List.of();
+        }
     }
 
-    private static long shorter(long before, long next) {
-        return before == ABSENT ? next : Math.min(before, next);
-    }
+    /**
+     * The directives of a message. Restrictions apply even when malformed; permissions must be
+     * well-formed.
+     */
+    private record Directives(List<Directive> list) {
+        static Directives of(Fields fields) {
+            List<Directive> list = new ArrayList<>(2);
+            Tokens.list(fields, CACHE_CONTROL)
+                    .forEach(element -> list.add(Directive.parse(element)));
+            return new Directives(list);
+        }
 
-    private static long longer(long before, long next) {
-        return Math.max(before, next);
-    }
+        boolean has(String name) {
+            return has(name, _ -> true);
+        }
 
-    /** Collects the directives of a request. Confined to one call. */
-    private static final class RequestReader {
-        private boolean noCache;
-        private boolean noStore;
-        private boolean onlyIfCached;
-        private long maxAge = ABSENT;
-        private long maxStale = ABSENT;
-        private long minFresh = ABSENT;
-        private long staleIfError = ABSENT;
-
-        void read(Directive directive) {
-            switch (directive.name()) {
-                case "no-cache" -> noCache = true;
-                case "no-store" -> noStore = true;
-                case "only-if-cached" -> onlyIfCached = true;
-                case "max-age" -> maxAge = shorter(maxAge, directive.seconds(0));
-                case "min-fresh" ->
-                        minFresh = longer(minFresh, directive.seconds(MAX_DELTA_SECONDS));
-                case "max-stale" -> maxStale = shorter(maxStale, maxStale(directive));
-                case "stale-if-error" -> staleIfError = shorter(staleIfError, directive.seconds(0));
-                default -> {
-                    // Unknown extensions are ignored (§5.2.3).
+        boolean has(String name, Predicate<Directive> condition) {
+            for (int i = 0; i < list.size(); i++) {
+                if (list.get(i).name.equals(name) && condition.test(list.get(i))) {
+                    return true;
                 }
             }
+            return false;
         }
 
-        private static long maxStale(Directive directive) {
-            boolean any = directive.argument().isEmpty() && !directive.malformed();
-            return any ? MAX_DELTA_SECONDS : directive.seconds(0);
+        long seconds(String name) {
+            return strictest(name, Math::min, each -> each.seconds(0));
         }
 
-        Request result() {
-            return new Request(
-                    noCache, noStore, onlyIfCached, maxAge, maxStale, minFresh, staleIfError);
-        }
-    }
-
-    /** Collects the directives of a response. Confined to one call. */
-    private static final class ResponseReader {
-        private boolean noStore;
-        private boolean noCache;
-        private final List<String> noCacheFields = new ArrayList<>(0);
-        private boolean isPrivate;
-        private final List<String> privateFields = new ArrayList<>(0);
-        private boolean isPublic;
-        private boolean mustRevalidate;
-        private boolean proxyRevalidate;
-        private boolean mustUnderstand;
-        private boolean immutable;
-        private long maxAge = ABSENT;
-        private long sharedMaxAge = ABSENT;
-        private long staleWhileRevalidate = ABSENT;
-        private long staleIfError = ABSENT;
-
-        void read(Directive directive) {
-            // Restrictions apply even when malformed; permissions must be well-formed.
-            switch (directive.name()) {
-                case "no-store" -> noStore = true;
-                case "no-cache" -> noCache |= !names(directive, noCacheFields);
-                case "private" -> isPrivate |= !names(directive, privateFields);
-                case "must-revalidate" -> mustRevalidate = true;
-                case "proxy-revalidate" -> proxyRevalidate = true;
-                case "public" -> isPublic |= !directive.malformed();
-                case "must-understand" -> mustUnderstand |= !directive.malformed();
-                case "immutable" -> immutable |= !directive.malformed();
-                default -> readSeconds(directive.name(), directive.seconds(0));
-            }
-        }
-
-        private void readSeconds(String name, long seconds) {
-            switch (name) {
-                case "max-age" -> maxAge = shorter(maxAge, seconds);
-                case "s-maxage" -> sharedMaxAge = shorter(sharedMaxAge, seconds);
-                case "stale-while-revalidate" ->
-                        staleWhileRevalidate = shorter(staleWhileRevalidate, seconds);
-                case "stale-if-error" -> staleIfError = shorter(staleIfError, seconds);
-                default -> {
-                    // Unknown extensions are ignored (§5.2.3).
+        /** Combines the values of all directives with a name; {@link #ABSENT} if there is none. */
+        long strictest(String name, LongBinaryOperator stricter, ToLongFunction<Directive> value) {
+            long result = ABSENT;
+            for (int i = 0; i < list.size(); i++) {
+                if (list.get(i).name.equals(name)) {
+                    long next = value.applyAsLong(list.get(i));
+                    result = result == ABSENT ? next : stricter.applyAsLong(result, next);
                 }
             }
+            return result;
         }
 
-        /** Adds the field names of a qualified directive. Returns false if it is not qualified. */
-        private static boolean names(Directive directive, List<String> names) {
-            if (directive.malformed()) {
-                return false;
-            }
-            List<String> listed = Tokens.list(directive.argument());
-            if (listed.isEmpty() || !listed.stream().allMatch(Tokens::isToken)) {
-                return false;
-            }
-            names.addAll(listed);
-            return true;
-        }
-
-        /**
-         * Reads a member of CDN-Cache-Control. Returns false if its type is wrong for the
-         * directive.
-         */
-        boolean readTargeted(String name, StructuredDictionary.Item item) {
-            return switch (name) {
-                case "max-age", "s-maxage", "stale-while-revalidate", "stale-if-error" -> {
-                    boolean valid = item instanceof StructuredDictionary.IntegerItem;
-                    if (item instanceof StructuredDictionary.IntegerItem(long seconds)) {
-                        readSeconds(name, Math.clamp(seconds, 0, MAX_DELTA_SECONDS));
-                    }
-                    yield valid;
-                }
-                case "no-store",
-                        "must-revalidate",
-                        "proxy-revalidate",
-                        "public",
-                        "must-understand",
-                        "immutable" ->
-                        readFlag(name, item);
-                case "no-cache", "private" ->
-                        switch (item) {
-                            case StructuredDictionary.StringItem(String names) -> {
-                                read(new Directive(name, names, false));
-                                yield true;
-                            }
-                            case StructuredDictionary.TokenItem(String field) -> {
-                                read(new Directive(name, field, false));
-                                yield true;
-                            }
-                            default -> readFlag(name, item);
-                        };
-                default -> true;
-            };
-        }
-
-        private boolean readFlag(String name, StructuredDictionary.Item item) {
-            if (!(item instanceof StructuredDictionary.BooleanItem(boolean set))) {
-                return false;
-            }
-            if (set) {
-                read(new Directive(name, "", false));
-            }
-            return true;
-        }
-
-        Response result(boolean targeted) {
-            return new Response(
-                    noStore,
-                    noCache,
-                    noCacheFields,
-                    isPrivate,
-                    privateFields,
-                    isPublic,
-                    mustRevalidate,
-                    proxyRevalidate,
-                    mustUnderstand,
-                    immutable,
-                    maxAge,
-                    sharedMaxAge,
-                    staleWhileRevalidate,
-                    staleIfError,
-                    targeted);
+        List<String> fieldNames(String name) {
+            return list.stream()
+                    .filter(each -> each.name.equals(name))
+                    .flatMap(each -> each.fieldNames().stream())
+                    .toList();
         }
     }
 }

@@ -2,10 +2,12 @@ package io.neurocache.edge.rules;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +35,10 @@ public final class CacheTag {
     /** Many clients and proxies reject longer fields. */
     private static final int MAX_SENT_CHARS = 8192;
 
+    private static final Pattern COMMA = Pattern.compile(",+");
+    private static final Pattern BLANK = Pattern.compile("[ \t]+");
+    private static final Pattern EITHER = Pattern.compile("[, \t]+");
+
     private CacheTag() {}
 
     /**
@@ -50,19 +56,25 @@ public final class CacheTag {
 
     /** Returns the tags of a response. */
     public static Tags of(Fields fields) {
-        Reader reader = new Reader();
-        for (String line : fields.all("Cache-Tag")) {
-            forEach(line, ',', tag -> reader.take(Tokens.trim(tag)));
+        List<String> listed = new ArrayList<>();
+        for (String name : ALL_FIELDS) {
+            Pattern separator =
+                    name.equals("Cache-Tag")
+                            ? COMMA
+                            : name.equals("Surrogate-Key") ? BLANK : EITHER;
+            fields.all(name).forEach(line -> Collections.addAll(listed, separator.split(line)));
         }
-        for (String line : fields.all("Surrogate-Key")) {
-            forEach(line.replace('\t', ' '), ' ', reader::take);
-        }
-        for (String name : APPLICATION_FIELDS) {
-            for (String line : fields.all(name)) {
-                forEach(line.replace('\t', ' ').replace(',', ' '), ' ', reader::take);
+        Set<String> tags = new LinkedHashSet<>();
+        int dropped = 0;
+        for (String text : listed) {
+            String tag = Tokens.trim(text);
+            if (tags.size() < MAX_TAGS && isValid(tag)) {
+                tags.add(tag);
+            } else if (!tag.isEmpty() && !tags.contains(tag)) {
+                dropped++;
             }
         }
-        return new Tags(List.copyOf(reader.tags), reader.dropped);
+        return new Tags(List.copyOf(tags), dropped);
     }
 
     /** Returns the fields without those of tags, if these are too long to send to clients. */
@@ -86,32 +98,5 @@ public final class CacheTag {
         return !tag.isEmpty()
                 && tag.length() <= MAX_TAG_CHARS
                 && tag.chars().allMatch(c -> c >= 0x20 && c < 0x7f);
-    }
-
-    private static void forEach(String line, char separator, Consumer<String> visitor) {
-        int from = 0;
-        while (from <= line.length()) {
-            int next = line.indexOf(separator, from);
-            int to = next < 0 ? line.length() : next;
-            visitor.accept(line.substring(from, to));
-            from = to + 1;
-        }
-    }
-
-    /** Collects tags. Confined to one call. */
-    private static final class Reader {
-        private final Set<String> tags = new LinkedHashSet<>();
-        private int dropped;
-
-        void take(String tag) {
-            if (tag.isEmpty() || tags.contains(tag)) {
-                return;
-            }
-            if (tags.size() < MAX_TAGS && isValid(tag)) {
-                tags.add(tag);
-            } else {
-                dropped++;
-            }
-        }
     }
 }

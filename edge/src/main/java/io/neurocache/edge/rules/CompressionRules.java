@@ -54,8 +54,7 @@ public final class CompressionRules {
         return (head.status() == 200 || head.status() == 404)
                 && !fields.contains("Content-Encoding")
                 && isCompressible(fields.first("Content-Type"))
-                && Tokens.list(fields, "Cache-Control").stream()
-                        .noneMatch("no-transform"::equalsIgnoreCase);
+                && !Tokens.has(fields, "Cache-Control", "no-transform");
     }
 
     private static boolean isCompressible(@Nullable String contentType) {

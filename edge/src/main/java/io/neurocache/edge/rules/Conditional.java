@@ -5,7 +5,6 @@ import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,13 +152,9 @@ public final class Conditional {
         long modified = HttpDate.parse(selected, "Last-Modified", nowMillis);
         return since != HttpDate.INVALID
                 && since == modified
-                && !variesByCoding(selected)
+                // Other codings of the content may have the same date.
+                && !Tokens.has(selected, "Vary", "Accept-Encoding")
                 && isStrongDate(selected, modified, nowMillis);
-    }
-
-    /** Returns whether other codings of the content may have the same date. */
-    private static boolean variesByCoding(Fields selected) {
-        return Tokens.list(selected, "Vary").stream().anyMatch("Accept-Encoding"::equalsIgnoreCase);
     }
 
     /**
@@ -172,26 +167,16 @@ public final class Conditional {
     }
 
     /**
-     * Returns the request that validates stored responses (RFC 9111 §4.3.1): a request without
-     * preconditions, with the stored validators added. With several candidates only entity tags are
-     * sent, because a date would not identify one of them.
-     *
-     * @param stored the candidates, most recent first
+     * Returns the request that validates a stored response (RFC 9111 §4.3.1): a request without
+     * preconditions, with the stored validators added.
      */
-    public static RequestHead validationRequest(RequestHead client, List<ResponseHead> stored) {
+    public static RequestHead validationRequest(RequestHead client, ResponseHead stored) {
         Fields.Builder fields = client.fields().toBuilder();
-        StringBuilder tags = new StringBuilder();
-        for (ResponseHead candidate : stored) {
-            String tag = candidate.fields().first("ETag");
-            if (tag != null) {
-                tags.append(tags.isEmpty() ? "" : ", ").append(tag);
-            }
+        String tag = stored.fields().first("ETag");
+        if (tag != null && !tag.isEmpty()) {
+            fields.add(IF_NONE_MATCH, tag);
         }
-        if (!tags.isEmpty()) {
-            fields.add(IF_NONE_MATCH, tags.toString());
-        }
-        String lastModified =
-                stored.size() == 1 ? stored.getFirst().fields().first("Last-Modified") : null;
+        String lastModified = stored.fields().first("Last-Modified");
         if (lastModified != null) {
             fields.add(IF_MODIFIED_SINCE, lastModified);
         }

@@ -5,10 +5,7 @@ import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Updates stored responses after a validation (RFC 9111 §3.2, §4.3.3 to §4.3.5). */
 public final class Freshening {
@@ -33,48 +30,21 @@ public final class Freshening {
             implements Result {}
 
     /**
-     * Returns the indexes of the stored responses that a 304 validates (§4.3.4). If the list is
-     * empty, the request must be repeated without preconditions.
-     *
-     * @param stored the candidates whose validators were sent, most recent first
+     * Returns whether a 304 is for the stored response whose validators were sent (§4.3.4). If not,
+     * the request must be repeated without preconditions.
      */
-    public static List<Integer> validatedBy(List<ResponseHead> stored, ResponseHead notModified) {
-        Fields received = notModified.fields();
-        String tag = received.first("ETag");
-        if (tag != null && !EntityTags.isWeak(tag)) {
-            return withStrongTag(stored, tag);
+    public static boolean validates(ResponseHead notModified, ResponseHead stored) {
+        String tag = notModified.fields().first("ETag");
+        if (tag == null) {
+            String lastModified = notModified.fields().first("Last-Modified");
+            return lastModified == null
+                    || lastModified.equals(stored.fields().first("Last-Modified"));
         }
-        String lastModified = received.first("Last-Modified");
-        if (tag == null && lastModified == null) {
-            // A 304 without a validator is unambiguous only for a single candidate.
-            return stored.size() == 1 ? List.of(0) : List.of();
-        }
-        for (int i = 0; i < stored.size(); i++) {
-            if (matchesWeakly(stored.get(i).fields(), tag, lastModified)) {
-                return List.of(i);
-            }
-        }
-        return List.of();
-    }
-
-    private static List<Integer> withStrongTag(List<ResponseHead> stored, String tag) {
-        List<Integer> matching = new ArrayList<>(1);
-        for (int i = 0; i < stored.size(); i++) {
-            String own = stored.get(i).fields().first("ETag");
-            if (own != null && EntityTags.strongMatch(own, tag)) {
-                matching.add(i);
-            }
-        }
-        return matching;
-    }
-
-    private static boolean matchesWeakly(
-            Fields stored, @Nullable String tag, @Nullable String lastModified) {
-        if (tag != null) {
-            String own = stored.first("ETag");
-            return own != null && EntityTags.weakMatch(own, tag);
-        }
-        return lastModified != null && lastModified.equals(stored.first("Last-Modified"));
+        String own = stored.fields().first("ETag");
+        return own != null
+                && (EntityTags.isWeak(tag)
+                        ? EntityTags.weakMatch(own, tag)
+                        : EntityTags.strongMatch(own, tag));
     }
 
     /** Merges a 304 into a stored response that it validates (§3.2, §4.3.4). */
@@ -85,7 +55,8 @@ public final class Freshening {
             ResponseTimes responseTimes,
             StorePolicy policy) {
         ResponseHead merged = stored.withFields(merge(stored.fields(), notModified.fields()));
-        return switch (Storability.decide(asGet(request), merged, responseTimes, policy)) {
+        return switch (Storability.decide(
+                request.withMethod("GET"), merged, responseTimes, policy)) {
             case Storability.Store(ResponseHead head, Freshness freshness) ->
                     new Updated(head, freshness);
             case Storability.DoNotStore(Storability.Reason reason) ->
@@ -115,11 +86,6 @@ public final class Freshening {
 
     private static boolean replaces(String name) {
         return !KEPT.contains(Tokens.lower(name));
-    }
-
-    private static RequestHead asGet(RequestHead request) {
-        return new RequestHead(
-                "GET", request.scheme(), request.authority(), request.target(), request.fields());
     }
 
     private static ResponseHead withoutAge(ResponseHead head) {

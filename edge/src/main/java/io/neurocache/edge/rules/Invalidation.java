@@ -2,6 +2,8 @@ package io.neurocache.edge.rules;
 
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,17 +31,86 @@ public final class Invalidation {
         }
         List<String> targets = new ArrayList<>(3);
         targets.add(request.target());
-        addTarget(targets, request, response.fields().first("Location"));
-        addTarget(targets, request, response.fields().first("Content-Location"));
+        for (String name : List.of("Location", "Content-Location")) {
+            String reference = response.fields().first(name);
+            String target = reference == null ? null : sameOriginTarget(request, reference);
+            if (target != null && !targets.contains(target)) {
+                targets.add(target);
+            }
+        }
         return targets;
     }
 
-    private static void addTarget(
-            List<String> targets, RequestHead request, @Nullable String reference) {
-        String target =
-                reference == null ? null : UriReference.sameOriginTarget(request, reference);
-        if (target != null && !targets.contains(target)) {
-            targets.add(target);
+    /**
+     * Returns the path and query that a reference resolves to (RFC 3986 §5); null if it has another
+     * origin or is ambiguous.
+     */
+    static @Nullable String sameOriginTarget(RequestHead request, String reference) {
+        if (!request.target().startsWith("/")) {
+            return null;
         }
+        String text = Tokens.trim(reference);
+        int fragment = text.indexOf('#');
+        text = fragment < 0 ? text : text.substring(0, fragment);
+        int colon = schemeEnd(text);
+        if (colon >= 0) {
+            if (!text.substring(0, colon).equalsIgnoreCase(request.scheme())) {
+                return null;
+            }
+            text = text.substring(colon + 1);
+            return text.startsWith("//") ? ofAuthority(request, text) : null;
+        }
+        return text.startsWith("//") ? ofAuthority(request, text) : relative(request, text);
+    }
+
+    /** Returns the index of the colon after a scheme, or -1 if the reference is relative. */
+    private static int schemeEnd(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == ':') {
+                return i > 0 ? i : -1;
+            }
+            if (c == '/' || c == '?' || !Tokens.isTokenChar(c)) {
+                return -1;
+            }
+        }
+        return -1;
+    }
+
+    private static @Nullable String ofAuthority(RequestHead request, String text) {
+        int end = 2;
+        while (end < text.length() && text.charAt(end) != '/' && text.charAt(end) != '?') {
+            end++;
+        }
+        String authority = withoutDefaultPort(text.substring(2, end), request.scheme());
+        String own = withoutDefaultPort(request.authority(), request.scheme());
+        if (!authority.equalsIgnoreCase(own)) {
+            return null;
+        }
+        String rest = text.substring(end);
+        return rest.startsWith("/") ? UrlPath.withoutDotSegments(rest) : "/" + rest;
+    }
+
+    private static String withoutDefaultPort(String authority, String scheme) {
+        String port = scheme.equals("https") ? ":443" : ":80";
+        return authority.endsWith(port)
+                ? authority.substring(0, authority.length() - port.length())
+                : authority;
+    }
+
+    private static @Nullable String relative(RequestHead request, String text) {
+        if (text.startsWith("/")) {
+            return UrlPath.withoutDotSegments(text);
+        }
+        String target = request.target();
+        if (text.isEmpty()) {
+            return target;
+        }
+        int query = target.indexOf('?');
+        String path = query < 0 ? target : target.substring(0, query);
+        if (text.startsWith("?")) {
+            return path + text;
+        }
+        return UrlPath.withoutDotSegments(path.substring(0, path.lastIndexOf('/') + 1) + text);
     }
 }

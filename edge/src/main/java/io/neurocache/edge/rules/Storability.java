@@ -166,17 +166,14 @@ public final class Storability {
         }
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
-        Reason byRequest = forbiddenByRequest(request, response, freshness);
-        if (byRequest != null) {
-            return new DoNotStore(byRequest);
-        }
-        Reason byResponse = forbiddenByResponse(request, response, directives, freshness);
-        if (byResponse != null) {
-            return new DoNotStore(byResponse);
-        }
-        Reason byCredentials = forbiddenByCredentials(request, directives, freshness);
-        if (byCredentials != null) {
-            return new DoNotStore(byCredentials);
+        Reason reason = forbiddenByRequest(request, response);
+        reason =
+                reason != null
+                        ? reason
+                        : forbiddenByResponse(request, response, directives, freshness);
+        reason = reason != null ? reason : forbiddenByCredentials(request, directives, freshness);
+        if (reason != null) {
+            return new DoNotStore(reason);
         }
         Fields toStore = fieldsToStore(response, responseTimes, policy);
         boolean mayStoreCookie =
@@ -194,10 +191,8 @@ public final class Storability {
         return new Store(response.withFields(toStore), freshness);
     }
 
-    private static @Nullable Reason forbiddenByRequest(
-            RequestHead request, ResponseHead response, Freshness freshness) {
-        boolean get = request.method().equals("GET");
-        if (!get && !isReusablePost(request, response, freshness)) {
+    private static @Nullable Reason forbiddenByRequest(RequestHead request, ResponseHead response) {
+        if (!request.method().equals("GET")) {
             return Reason.METHOD;
         }
         if (request.fields().contains("Range") && response.status() > StatusCodes.PARTIAL_CONTENT) {
@@ -226,19 +221,6 @@ public final class Storability {
             return Reason.AUTHORIZATION;
         }
         return isStated || Credentials.find(request.fields()) == null ? null : Reason.CREDENTIAL;
-    }
-
-    /**
-     * Requires an explicit lifetime and a Content-Location equal to the target (RFC 9110 §9.3.3).
-     */
-    private static boolean isReusablePost(
-            RequestHead request, ResponseHead response, Freshness freshness) {
-        String location = response.fields().first("Content-Location");
-        return request.method().equals("POST")
-                && response.status() == StatusCodes.OK
-                && freshness.source().isExplicit()
-                && location != null
-                && request.target().equals(UriReference.sameOriginTarget(request, location));
     }
 
     private static @Nullable Reason forbiddenByResponse(

@@ -45,38 +45,14 @@ public record StorePolicy(
      */
     public static final StorePolicy DEFAULT =
             new StorePolicy(
-                    ESTIMATED, DEFAULT_ERROR_TTL_MILLIS, SetCookie.REFUSE, SharedMaxAge.STRICT);
-
-    /** Creates a policy without compression, under which the origin's stated lifetimes count. */
-    public StorePolicy(
-            long ttlSeconds, long errorTtlMillis, SetCookie setCookie, SharedMaxAge sharedMaxAge) {
-        this(
-                ttlSeconds,
-                errorTtlMillis,
-                setCookie,
-                sharedMaxAge,
-                Caching.AS_STATED,
-                Compression.OFF);
-    }
-
-    /** Creates a policy without lifetimes by status. */
-    public StorePolicy(
-            long ttlSeconds,
-            long errorTtlMillis,
-            SetCookie setCookie,
-            SharedMaxAge sharedMaxAge,
-            Caching caching,
-            Compression compression) {
-        this(
-                ttlSeconds,
-                errorTtlMillis,
-                setCookie,
-                sharedMaxAge,
-                caching,
-                compression,
-                Map.of(),
-                0);
-    }
+                    ESTIMATED,
+                    DEFAULT_ERROR_TTL_MILLIS,
+                    SetCookie.REFUSE,
+                    SharedMaxAge.STRICT,
+                    Caching.AS_STATED,
+                    Compression.OFF,
+                    Map.of(),
+                    0);
 
     /** Requires that the lifetimes are not negative. */
     public StorePolicy {

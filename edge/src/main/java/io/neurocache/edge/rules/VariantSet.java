@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Encoded form, big-endian: version (1 byte), number of variants (2), then for each the identity
  * of its route (8), its id (8), the time it was stored (8), the number of names (1), and for each
  * name and value a length (2) and ISO-8859-1 bytes. A CRC-32C (4) of all previous bytes comes last.
+ *
+ * @param variants most recent first
  */
-public final class VariantSet {
+public record VariantSet(List<Variant> variants) {
 
     /** The maximum number of variants under one key. */
     public static final int MAX_VARIANTS = 32;
@@ -36,10 +38,8 @@ public final class VariantSet {
     private static final int HEADER_BYTES = 3;
     private static final int MAX_TEXT_BYTES = 0xffff;
 
-    private final List<Variant> variants;
-
-    private VariantSet(List<Variant> variants) {
-        this.variants = List.copyOf(variants);
+    public VariantSet {
+        variants = List.copyOf(variants);
     }
 
     /**
@@ -65,20 +65,6 @@ public final class VariantSet {
         public Addition {
             dropped = List.copyOf(dropped);
         }
-    }
-
-    /** The result of decoding. */
-    public sealed interface Decoded {}
-
-    /** The bytes are valid. */
-    public record Valid(VariantSet set) implements Decoded {}
-
-    /** The bytes are not valid; the reason is for the log. */
-    public record Corrupt(String reason) implements Decoded {}
-
-    /** Returns the variants, most recent first. */
-    public List<Variant> variants() {
-        return variants;
     }
 
     /** Returns the most recent variant of a route that matches a request, or null. */
@@ -161,35 +147,25 @@ public final class VariantSet {
         buffer.put(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Decodes a set. Never throws: invalid bytes give {@link Corrupt}. */
-    public static Decoded decode(byte[] bytes) {
+    /** Decodes a set. Returns null if the bytes are not valid. */
+    public static @Nullable VariantSet decode(byte[] bytes) {
         int end = bytes.length - CRC_BYTES;
-        if (end < HEADER_BYTES) {
-            return new Corrupt("too short");
-        }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        if (buffer.getInt(end) != crc(bytes, end)) {
-            return new Corrupt("wrong checksum");
+        if (end < HEADER_BYTES
+                || buffer.getInt(end) != crc(bytes, end)
+                || buffer.get() != VERSION) {
+            return null;
         }
-        buffer.limit(end);
-        if (buffer.get() != VERSION) {
-            return new Corrupt("unknown version");
-        }
-        int count = Short.toUnsignedInt(buffer.getShort());
-        if (count > MAX_VARIANTS) {
-            return new Corrupt("too many variants");
-        }
+        int count = Short.toUnsignedInt(buffer.limit(end).getShort());
+        List<Variant> variants = new ArrayList<>();
         try {
-            List<Variant> variants = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
+            while (variants.size() < Math.min(count, MAX_VARIANTS)) {
                 variants.add(decodeVariant(buffer));
             }
-            return buffer.hasRemaining()
-                    ? new Corrupt("bytes after the last variant")
-                    : new Valid(new VariantSet(variants));
-        } catch (BufferUnderflowException e) {
-            return new Corrupt("truncated variant");
+        } catch (BufferUnderflowException truncated) {
+            return null;
         }
+        return count > MAX_VARIANTS || buffer.hasRemaining() ? null : new VariantSet(variants);
     }
 
     private static Variant decodeVariant(ByteBuffer buffer) {
@@ -220,20 +196,5 @@ public final class VariantSet {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         return (int) crc.getValue();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof VariantSet that && variants.equals(that.variants);
-    }
-
-    @Override
-    public int hashCode() {
-        return variants.hashCode();
-    }
-
-    @Override
-    public String toString() {
-        return "VariantSet" + variants;
     }
 }

@@ -10,10 +10,10 @@
  * }
  * CacheControl.Request directives = CacheControl.ofRequest(next.fields());
  * switch (Reuse.decide(directives, freshness, nowMillis, ReusePolicy.DEFAULT)) {
- *     case Reuse.Fresh _ -> serve();
- *     case Reuse.StaleServable _ -> serveAndRevalidate();
- *     case Reuse.MustRevalidate _ -> send(Conditional.validationRequest(next, List.of(storedHead)));
- *     case Reuse.GatewayTimeout _ -> respond(504);
+ *     case FRESH -> serve();
+ *     case STALE_WHILE_REVALIDATE -> serveAndRevalidate();
+ *     case GATEWAY_TIMEOUT -> respond(504);
+ *     default -> send(Conditional.validationRequest(next, storedHead));
  * }
  * }</pre>
  *

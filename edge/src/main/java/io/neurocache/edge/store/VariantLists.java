@@ -7,6 +7,7 @@ import io.neurocache.slab.Slab;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,11 +80,8 @@ final class VariantLists {
 
     private VariantSet read(long handle) {
         byte[] meta = store.slab().meta(handle).asSlice(1).toArray(ValueLayout.JAVA_BYTE);
-        return switch (VariantSet.decode(meta)) {
-            case VariantSet.Valid(VariantSet set) -> set;
-            // An unreadable list counts as empty: the next response replaces it.
-            case VariantSet.Corrupt(String _) -> VariantSet.EMPTY;
-        };
+        // An unreadable list counts as empty: the next response replaces it.
+        return Objects.requireNonNullElse(VariantSet.decode(meta), VariantSet.EMPTY);
     }
 
     /** Returns the list under a key; empty if the key has no list. */

@@ -83,7 +83,8 @@ public final class DigestVerifier implements OriginListener {
         compared =
                 head.status() == 200
                         && method.equals("GET")
-                        && (announced != null || isTrailing(head.fields()));
+                        && (announced != null
+                                || Tokens.has(head.fields(), "Trailer", ReprDigest.NAME));
         listener.head(head, bodyLength);
     }
 
@@ -136,10 +137,6 @@ public final class DigestVerifier implements OriginListener {
     private boolean differsFromDigest(Fields trailers) {
         ReprDigest actual = digest.finish();
         return differs(announced, actual) || differs(ReprDigest.of(trailers), actual);
-    }
-
-    private static boolean isTrailing(Fields head) {
-        return Tokens.list(head, "Trailer").stream().anyMatch(ReprDigest.NAME::equalsIgnoreCase);
     }
 
     private static boolean differs(@Nullable ReprDigest claimed, ReprDigest actual) {

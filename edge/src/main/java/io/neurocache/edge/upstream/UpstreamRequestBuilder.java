@@ -65,7 +65,7 @@ public final class UpstreamRequestBuilder {
                         ? toOrigin(
                                 client, "GET", CacheKey.authority(key), CacheKey.target(key), kept)
                         : toOrigin(client, "GET", "", client.target(), kept);
-        return stored == null ? whole : Conditional.validationRequest(whole, List.of(stored));
+        return stored == null ? whole : Conditional.validationRequest(whole, stored);
     }
 
     /**

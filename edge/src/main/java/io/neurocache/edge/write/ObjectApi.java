@@ -3,6 +3,7 @@ package io.neurocache.edge.write;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.environment.EdgeClock;
@@ -90,7 +91,7 @@ public final class ObjectApi {
                         objects.stagedPuts(),
                         resolver,
                         upstreams,
-                        new KeyLocks(limits.maxWaiters()),
+                        new KeyLocks(limits.getInt(Limit.MAX_WAITERS)),
                         context.cluster(),
                         new ClusterCommands(
                                 context.cluster(),
@@ -102,7 +103,7 @@ public final class ObjectApi {
                         responses,
                         context.observer(),
                         context.counters(),
-                        Math.min(objects.store().maxBodyBytes(), limits.maxBodyBytes()),
+                        Math.min(objects.store().maxBodyBytes(), limits.get(Limit.MAX_BODY)),
                         context.environment());
     }
 

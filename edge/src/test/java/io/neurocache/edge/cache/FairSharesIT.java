@@ -54,7 +54,7 @@ class FairSharesIT {
 
     @BeforeEach
     void start() throws IOException {
-        Limits limits = Limits.of(Map.of(Limit.IO_THREADS, 1L, Limit.MAX_FILLS, (long) MAX_FILLS));
+        Limits limits = new Limits(Map.of(Limit.IO_THREADS, 1L, Limit.MAX_FILLS, (long) MAX_FILLS));
         rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()), limits, EdgeRig.SLAB_BYTES);
     }
 

@@ -14,10 +14,10 @@ class HitDecisionTest {
     private static Reuse reuse(String name) {
         return switch (name) {
             case "fresh" -> Reuse.FRESH;
-            case "swr" -> new Reuse.StaleServable(Reuse.Allowance.STALE_WHILE_REVALIDATE);
-            case "max-stale" -> new Reuse.StaleServable(Reuse.Allowance.MAX_STALE);
-            case "stale" -> new Reuse.MustRevalidate(Reuse.Cause.STALE);
-            case "no-cache" -> new Reuse.MustRevalidate(Reuse.Cause.REQUEST_NO_CACHE);
+            case "swr" -> Reuse.STALE_WHILE_REVALIDATE;
+            case "max-stale" -> Reuse.MAX_STALE;
+            case "stale" -> Reuse.STALE;
+            case "no-cache" -> Reuse.REQUEST_NO_CACHE;
             default -> Reuse.GATEWAY_TIMEOUT;
         };
     }

@@ -108,7 +108,7 @@ class OutageTest {
                                                         Glob.of("slow/**"),
                                                         List.of(slow.address())),
                                                 Rules.of(Glob.of("**"), List.of(quick.address())))),
-                                Limits.of(Map.of(Limit.MAX_FILLS, 20L)),
+                                new Limits(Map.of(Limit.MAX_FILLS, 20L)),
                                 EdgeRig.SLAB_BYTES)) {
             List<Call> answers = new ArrayList<>();
             for (int i = 0; i < 30; i++) {

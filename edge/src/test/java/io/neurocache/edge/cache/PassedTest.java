@@ -44,7 +44,7 @@ class PassedTest {
     @ParameterizedTest
     @ValueSource(strings = {"/no-store", "/larger-than-max-body"})
     void uncacheableKeysForwardRangesAndConditions(String path) throws Exception {
-        Limits limits = Limits.of(Map.of(Limit.MAX_BODY, 100_000L));
+        Limits limits = new Limits(Map.of(Limit.MAX_BODY, 100_000L));
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(PassedTest::answer));
                 VirtualEdge rig =
                         VirtualEdge.start(

@@ -26,22 +26,25 @@ final class LimitsTest {
     @EnumSource
     void acceptsExactlyTheValuesInTheRange(Limit limit) {
         for (long end : new long[] {limit.min(), limit.max()}) {
-            assertEquals(end, Limits.of(Map.of(limit, end)).values().get(limit));
+            assertEquals(end, new Limits(Map.of(limit, end)).values().get(limit));
         }
         assertThrows(
-                IllegalArgumentException.class, () -> Limits.of(Map.of(limit, limit.min() - 1)));
+                IllegalArgumentException.class, () -> new Limits(Map.of(limit, limit.min() - 1)));
         assertThrows(
-                IllegalArgumentException.class, () -> Limits.of(Map.of(limit, limit.max() + 1)));
+                IllegalArgumentException.class, () -> new Limits(Map.of(limit, limit.max() + 1)));
     }
 
     @Test
     void hasTheDocumentedDefaults() {
-        assertEquals(32 * 1024, Limits.DEFAULTS.maxHeaderBytes());
-        assertEquals(8 * 1024, Limits.DEFAULTS.maxUriBytes());
-        assertEquals(100, Limits.DEFAULTS.maxStreams());
-        assertEquals(Duration.ofSeconds(60), Limits.DEFAULTS.idleTimeout());
-        assertEquals(Duration.ofSeconds(10), Limits.DEFAULTS.headerTimeout());
-        assertEquals(0, Limits.DEFAULTS.maxConnections());
+        assertEquals(32 * 1024, Limits.DEFAULTS.getInt(Limit.MAX_HEADER));
+        assertEquals(8 * 1024, Limits.DEFAULTS.getInt(Limit.MAX_URI));
+        assertEquals(100, Limits.DEFAULTS.getInt(Limit.MAX_STREAMS));
+        assertEquals(
+                Duration.ofSeconds(60), Duration.ofMillis(Limits.DEFAULTS.get(Limit.IDLE_TIMEOUT)));
+        assertEquals(
+                Duration.ofSeconds(10),
+                Duration.ofMillis(Limits.DEFAULTS.get(Limit.HEADER_TIMEOUT)));
+        assertEquals(0, Limits.DEFAULTS.getInt(Limit.MAX_CONNECTIONS));
     }
 
     @Test

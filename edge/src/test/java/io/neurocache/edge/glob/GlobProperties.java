@@ -42,7 +42,7 @@ final class GlobProperties {
         /** Each alternative has a final state; one more is reserved for the anchor. */
         boolean isWithinLimits() {
             return glob.length() < Glob.MAX_PATTERN_CHARS
-                    && alternatives <= GlobToken.MAX_ALTERNATIVES
+                    && alternatives <= GlobScanner.MAX_ALTERNATIVES
                     && states + 2 * alternatives <= GlobAutomaton.MAX_STATES;
         }
     }

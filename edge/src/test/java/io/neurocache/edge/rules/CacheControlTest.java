@@ -128,8 +128,8 @@ class CacheControlTest {
                                 + " stale-while-revalidate=3, stale-if-error=4");
         assertEquals(
                 new CacheControl.Response(
-                        true, true, List.of(), true, List.of(), true, true, true, true, true, 1, 2,
-                        3, 4, false),
+                        true, true, List.of(), true, List.of(), true, true, true, true, 1, 2, 3, 4,
+                        false),
                 all);
     }
 

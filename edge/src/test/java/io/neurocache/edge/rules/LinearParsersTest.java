@@ -68,7 +68,8 @@ class LinearParsersTest {
         Map<String, Consumer<String>> parsers = new LinkedHashMap<>();
         parsers.put("lists", Tokens::list);
         parsers.put("quoted strings", text -> Tokens.unquote(text + '"'));
-        parsers.put("structured fields", StructuredDictionary::parse);
+        parsers.put(
+                "structured fields", text -> StructuredDictionary.of(Fields.of("X", text), "X"));
         parsers.put("dates", text -> HttpDate.parse(text, 0));
         parsers.put("Range", text -> ByteRanges.parse(text, 1000));
         parsers.put(

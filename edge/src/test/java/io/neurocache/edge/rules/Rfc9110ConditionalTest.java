@@ -16,7 +16,6 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.Conditional.Outcome;
 import io.neurocache.edge.rules.Conditional.Role;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -228,7 +227,7 @@ class Rfc9110ConditionalTest {
     @DisplayName("RFC 9111 §4.3.1: validation with the stored validators")
     void validationRequest() {
         RequestHead client = get("Accept", "text/html");
-        Fields sent = Conditional.validationRequest(client, List.of(STRONG)).fields();
+        Fields sent = Conditional.validationRequest(client, STRONG).fields();
         assertEquals(
                 Fields.of(
                         "Accept",
@@ -238,16 +237,6 @@ class Rfc9110ConditionalTest {
                         "If-Modified-Since",
                         date(-3000)),
                 sent);
-    }
-
-    @Test
-    @DisplayName("RFC 9111 §4.3.1: with several candidates, all their tags")
-    void validationOfSeveral() {
-        List<ResponseHead> candidates =
-                List.of(ok("ETag", "\"2\"", "Last-Modified", date(0)), ok(), ok("ETag", "W/\"1\""));
-        assertEquals(
-                Fields.of("If-None-Match", "\"2\", W/\"1\""),
-                Conditional.validationRequest(get(), candidates).fields());
     }
 
     @Test

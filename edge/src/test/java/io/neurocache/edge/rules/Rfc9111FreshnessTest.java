@@ -134,7 +134,9 @@ class Rfc9111FreshnessTest {
                 StorePolicy.SetCookie.REFUSE,
                 StorePolicy.SharedMaxAge.STRICT,
                 caching,
-                StorePolicy.Compression.OFF);
+                StorePolicy.Compression.OFF,
+                Map.of(),
+                0);
     }
 
     @ParameterizedTest
@@ -153,7 +155,14 @@ class Rfc9111FreshnessTest {
 
     private static StorePolicy defaults(long ttl, long errorTtl) {
         return new StorePolicy(
-                ttl, errorTtl, StorePolicy.SetCookie.REFUSE, StorePolicy.SharedMaxAge.STRICT);
+                ttl,
+                errorTtl,
+                StorePolicy.SetCookie.REFUSE,
+                StorePolicy.SharedMaxAge.STRICT,
+                StorePolicy.Caching.AS_STATED,
+                StorePolicy.Compression.OFF,
+                Map.of(),
+                0);
     }
 
     @ParameterizedTest

@@ -96,6 +96,6 @@ class Rfc9111InvalidationTest {
         "' x ', /dir/x"
     })
     void resolution(String reference, String expected) {
-        assertEquals(expected, UriReference.sameOriginTarget(get(), reference));
+        assertEquals(expected, Invalidation.sameOriginTarget(get(), reference));
     }
 }

@@ -9,10 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.rules.Reuse.Allowance;
-import io.neurocache.edge.rules.Reuse.Cause;
-import io.neurocache.edge.rules.Reuse.MustRevalidate;
-import io.neurocache.edge.rules.Reuse.StaleServable;
+import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,10 +33,6 @@ class Rfc9111ReuseTest {
                 POLICY);
     }
 
-    private static Reuse mustRevalidate(Cause cause) {
-        return new MustRevalidate(cause);
-    }
-
     @Test
     @DisplayName("§4: fresh")
     void freshIsServed() {
@@ -50,27 +43,25 @@ class Rfc9111ReuseTest {
     @Test
     @DisplayName("§4.2.4: a cache must not generate a stale response without being allowed to")
     void staleIsValidated() {
-        assertEquals(mustRevalidate(Cause.STALE), after10("", "max-age=10"));
+        assertEquals(Reuse.STALE, after10("", "max-age=10"));
     }
 
     @Test
     @DisplayName("§5.2.2.4: no-cache must not be used without validation")
     void responseNoCache() {
-        assertEquals(
-                mustRevalidate(Cause.RESPONSE_NO_CACHE),
-                after10("max-stale", "max-age=60, no-cache"));
+        assertEquals(Reuse.RESPONSE_NO_CACHE, after10("max-stale", "max-age=60, no-cache"));
     }
 
     @Test
     @DisplayName("§5.2.1.4: request no-cache")
     void requestNoCache() {
-        assertEquals(mustRevalidate(Cause.REQUEST_NO_CACHE), after10("no-cache", "max-age=60"));
+        assertEquals(Reuse.REQUEST_NO_CACHE, after10("no-cache", "max-age=60"));
     }
 
     @Test
     @DisplayName("§5.2.1.1: request max-age")
     void requestMaxAge() {
-        assertEquals(mustRevalidate(Cause.REQUEST_MAX_AGE), after10("max-age=9", "max-age=60"));
+        assertEquals(Reuse.REQUEST_MAX_AGE, after10("max-age=9", "max-age=60"));
         assertEquals(Reuse.FRESH, after10("max-age=10", "max-age=60"));
         Reuse reload =
                 Reuse.decide(
@@ -78,27 +69,24 @@ class Rfc9111ReuseTest {
                         freshness("Cache-Control", "max-age=9"),
                         NOW,
                         POLICY);
-        assertEquals(mustRevalidate(Cause.REQUEST_MAX_AGE), reload);
+        assertEquals(Reuse.REQUEST_MAX_AGE, reload);
     }
 
     @Test
     @DisplayName("§5.2.1.3: request min-fresh")
     void requestMinFresh() {
-        assertEquals(
-                mustRevalidate(Cause.REQUEST_MIN_FRESH), after10("min-fresh=51", "max-age=60"));
+        assertEquals(Reuse.REQUEST_MIN_FRESH, after10("min-fresh=51", "max-age=60"));
         assertEquals(Reuse.FRESH, after10("min-fresh=50", "max-age=60"));
-        assertEquals(
-                mustRevalidate(Cause.STALE),
-                after10("min-fresh=1", "max-age=5, stale-while-revalidate=60"));
+        assertEquals(Reuse.STALE, after10("min-fresh=1", "max-age=5, stale-while-revalidate=60"));
     }
 
     @Test
     @DisplayName("§5.2.1.2: request max-stale")
     void requestMaxStale() {
-        Reuse allowed = new StaleServable(Allowance.MAX_STALE);
+        Reuse allowed = Reuse.MAX_STALE;
         assertEquals(allowed, after10("max-stale=5", "max-age=5"));
         assertEquals(allowed, after10("max-stale", "max-age=1"));
-        assertEquals(mustRevalidate(Cause.STALE), after10("max-stale=4", "max-age=5"));
+        assertEquals(Reuse.STALE, after10("max-stale=4", "max-age=5"));
     }
 
     @ParameterizedTest
@@ -106,7 +94,7 @@ class Rfc9111ReuseTest {
     @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "s-maxage=5"})
     void prohibitedStale(String directive) {
         assertEquals(
-                mustRevalidate(Cause.STALE),
+                Reuse.STALE,
                 after10("max-stale", "max-age=5, stale-while-revalidate=60, " + directive));
     }
 
@@ -115,9 +103,7 @@ class Rfc9111ReuseTest {
     void onlyIfCached() {
         assertEquals(Reuse.FRESH, after10("only-if-cached", "max-age=60"));
         assertEquals(Reuse.GATEWAY_TIMEOUT, after10("only-if-cached", "max-age=5"));
-        assertEquals(
-                new StaleServable(Allowance.MAX_STALE),
-                after10("only-if-cached, max-stale", "max-age=5"));
+        assertEquals(Reuse.MAX_STALE, after10("only-if-cached, max-stale", "max-age=5"));
         assertFalse(Reuse.mayForward(directives("only-if-cached"), POLICY));
         assertTrue(Reuse.mayForward(directives("no-cache"), POLICY));
     }
@@ -126,10 +112,8 @@ class Rfc9111ReuseTest {
     @DisplayName("RFC 5861 §3: stale-while-revalidate, until its window ends")
     void staleWhileRevalidate() {
         assertEquals(
-                new StaleServable(Allowance.STALE_WHILE_REVALIDATE),
-                after10("", "max-age=5, stale-while-revalidate=6"));
-        assertEquals(
-                mustRevalidate(Cause.STALE), after10("", "max-age=5, stale-while-revalidate=5"));
+                Reuse.STALE_WHILE_REVALIDATE, after10("", "max-age=5, stale-while-revalidate=6"));
+        assertEquals(Reuse.STALE, after10("", "max-age=5, stale-while-revalidate=5"));
     }
 
     @Test
@@ -139,14 +123,18 @@ class Rfc9111ReuseTest {
                         0,
                         0,
                         StorePolicy.SetCookie.REFUSE,
-                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES);
+                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES,
+                        StorePolicy.Caching.AS_STATED,
+                        StorePolicy.Compression.OFF,
+                        Map.of(),
+                        0);
         Freshness stored =
                 Freshness.of(
                         Messages.ok("Cache-Control", "s-maxage=5, stale-while-revalidate=60"),
                         Messages.TIMES,
                         yielding);
         assertEquals(
-                new StaleServable(Allowance.STALE_WHILE_REVALIDATE),
+                Reuse.STALE_WHILE_REVALIDATE,
                 Reuse.decide(CacheControl.Request.NONE, stored, after(10), POLICY));
         assertEquals(0, stored.staleIfErrorSeconds());
     }
@@ -166,8 +154,7 @@ class Rfc9111ReuseTest {
         Freshness guessed = freshness("Last-Modified", date(-86_400));
         assertEquals(Reuse.FRESH, Reuse.decide(directives("max-age=60"), guessed, NOW, deaf));
         assertEquals(
-                mustRevalidate(Cause.REQUEST_MAX_AGE),
-                Reuse.decide(directives("max-age=0"), guessed, NOW, deaf));
+                Reuse.REQUEST_MAX_AGE, Reuse.decide(directives("max-age=0"), guessed, NOW, deaf));
     }
 
     @Test
@@ -184,8 +171,8 @@ class Rfc9111ReuseTest {
 
     @Test
     void causesDistinguishRequestAndResponse() {
-        assertTrue(Cause.REQUEST_MAX_AGE.isByRequest());
-        assertFalse(Cause.STALE.isByRequest());
-        assertFalse(Cause.RESPONSE_NO_CACHE.isByRequest());
+        assertFalse(Reuse.REQUEST_MAX_AGE.isExpired());
+        assertTrue(Reuse.STALE.isExpired());
+        assertTrue(Reuse.RESPONSE_NO_CACHE.isExpired());
     }
 }

@@ -18,6 +18,7 @@ import io.neurocache.edge.rules.Storability.DoNotStore;
 import io.neurocache.edge.rules.Storability.Reason;
 import io.neurocache.edge.rules.Storability.Store;
 import java.util.Arrays;
+import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +47,7 @@ class Rfc9111StoringTest {
 
     @ParameterizedTest
     @DisplayName("§3: the request method is understood by the cache")
-    @ValueSource(strings = {"HEAD", "PUT", "DELETE", "OPTIONS", "PATCH", "M-SEARCH", "get"})
+    @ValueSource(strings = {"HEAD", "POST", "PUT", "DELETE", "OPTIONS", "PATCH", "M-SEARCH", "get"})
     void onlyGetIsStored(String method) {
         refused(Reason.METHOD, request(method), ok(FRESH));
     }
@@ -58,17 +59,6 @@ class Rfc9111StoringTest {
         refused(Reason.ONE_REQUEST, prefetch, response(204, FRESH));
         refused(Reason.ONE_REQUEST, prefetch, response(404, FRESH));
         assertInstanceOf(Store.class, decide(prefetch, ok(FRESH)));
-    }
-
-    @Test
-    @DisplayName("RFC 9110 §9.3.3: POST with explicit freshness and its own Content-Location")
-    void storesAPostWhoseContentLocationIsItsTarget() {
-        RequestHead post = request("POST");
-        stored(post, ok("Cache-Control", "max-age=9", "Content-Location", "/dir/page?q=1"));
-        stored(post, ok("Cache-Control", "max-age=9", "Content-Location", "page?q=1"));
-        refused(Reason.METHOD, post, ok("Cache-Control", "max-age=9", "Content-Location", "/x"));
-        refused(Reason.METHOD, post, ok("Cache-Control", "max-age=9"));
-        refused(Reason.METHOD, post, ok("Content-Location", "/dir/page?q=1", "ETag", "\"a\""));
     }
 
     @ParameterizedTest
@@ -351,7 +341,14 @@ class Rfc9111StoringTest {
 
     private static StorePolicy policy(StorePolicy.SetCookie setCookie) {
         return new StorePolicy(
-                StorePolicy.ESTIMATED, 0, setCookie, StorePolicy.SharedMaxAge.STRICT);
+                StorePolicy.ESTIMATED,
+                0,
+                setCookie,
+                StorePolicy.SharedMaxAge.STRICT,
+                StorePolicy.Caching.AS_STATED,
+                StorePolicy.Compression.OFF,
+                Map.of(),
+                0);
     }
 
     @Test
@@ -363,7 +360,9 @@ class Rfc9111StoringTest {
                         StorePolicy.SetCookie.STORE,
                         StorePolicy.SharedMaxAge.STRICT,
                         StorePolicy.Caching.OFF,
-                        StorePolicy.Compression.OFF);
+                        StorePolicy.Compression.OFF,
+                        Map.of(),
+                        0);
         assertEquals(
                 new DoNotStore(Reason.CACHE_OFF), Storability.decide(get(), ok(FRESH), TIMES, off));
     }
@@ -405,7 +404,9 @@ class Rfc9111StoringTest {
                 StorePolicy.SetCookie.REFUSE,
                 StorePolicy.SharedMaxAge.STRICT,
                 caching,
-                StorePolicy.Compression.OFF);
+                StorePolicy.Compression.OFF,
+                Map.of(),
+                0);
     }
 
     @Test

@@ -42,10 +42,6 @@ class Rfc9111ValidationTest {
                     "Other",
                     "kept");
 
-    private static List<Integer> identified(ResponseHead notModified, ResponseHead... stored) {
-        return Freshening.validatedBy(List.of(stored), notModified);
-    }
-
     private static ResponseHead notModified(String... fields) {
         return response(304, fields);
     }
@@ -59,51 +55,37 @@ class Rfc9111ValidationTest {
     }
 
     @Test
-    @DisplayName("§4.3.4: a strong validator identifies all responses that have it")
+    @DisplayName("§4.3.4: a strong validator identifies the response that has it")
     void strongValidator() {
-        assertEquals(
-                List.of(1, 2),
-                identified(
-                        notModified("ETag", "\"a\""),
-                        ok("ETag", "\"b\""),
-                        ok("ETag", "\"a\""),
-                        ok("ETag", "\"a\"")));
+        assertTrue(Freshening.validates(notModified("ETag", "\"a\""), ok("ETag", "\"a\"")));
     }
 
     @Test
     @DisplayName("§4.3.4: if none has the same strong validator, none is updated")
     void unknownStrongValidator() {
-        assertEquals(List.of(), identified(notModified("ETag", "\"x\""), ok("ETag", "\"a\"")));
-        assertEquals(List.of(), identified(notModified("ETag", "\"a\""), ok("ETag", "W/\"a\"")));
-        assertEquals(List.of(), identified(notModified("ETag", "\"a\""), ok()));
+        assertFalse(Freshening.validates(notModified("ETag", "\"x\""), ok("ETag", "\"a\"")));
+        assertFalse(Freshening.validates(notModified("ETag", "\"a\""), ok("ETag", "W/\"a\"")));
+        assertFalse(Freshening.validates(notModified("ETag", "\"a\""), ok()));
     }
 
     @Test
-    @DisplayName("§4.3.4: a weak validator identifies the most recent match")
+    @DisplayName("§4.3.4: a weak validator identifies a response by weak comparison")
     void weakValidator() {
-        assertEquals(
-                List.of(1),
-                identified(
-                        notModified("ETag", "W/\"a\""),
-                        ok("ETag", "\"b\""),
-                        ok("ETag", "\"a\""),
-                        ok("ETag", "W/\"a\"")));
-        assertEquals(
-                List.of(1),
-                identified(
-                        notModified("Last-Modified", date(-9)),
-                        ok("Last-Modified", date(-8)),
-                        ok("Last-Modified", date(-9))));
-        assertEquals(
-                List.of(), identified(notModified("Last-Modified", date(-9)), ok("ETag", "\"a\"")));
+        ResponseHead weak = notModified("ETag", "W/\"a\"");
+        assertFalse(Freshening.validates(weak, ok("ETag", "\"b\"")));
+        assertTrue(Freshening.validates(weak, ok("ETag", "\"a\"")));
+        assertTrue(Freshening.validates(weak, ok("ETag", "W/\"a\"")));
+        ResponseHead dated = notModified("Last-Modified", date(-9));
+        assertFalse(Freshening.validates(dated, ok("Last-Modified", date(-8))));
+        assertTrue(Freshening.validates(dated, ok("Last-Modified", date(-9))));
+        assertFalse(
+                Freshening.validates(notModified("Last-Modified", date(-9)), ok("ETag", "\"a\"")));
     }
 
     @Test
     @DisplayName("§4.3.4: without validator it speaks of the only stored response")
     void noValidator() {
-        assertEquals(List.of(0), identified(notModified(), ok("ETag", "\"a\"")));
-        assertEquals(List.of(), identified(notModified(), ok(), ok()));
-        assertEquals(List.of(), identified(notModified()));
+        assertTrue(Freshening.validates(notModified(), ok("ETag", "\"a\"")));
     }
 
     @ParameterizedTest

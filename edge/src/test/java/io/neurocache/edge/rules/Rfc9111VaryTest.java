@@ -2,7 +2,6 @@ package io.neurocache.edge.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.VariantSet.Addition;
-import io.neurocache.edge.rules.VariantSet.Corrupt;
-import io.neurocache.edge.rules.VariantSet.Valid;
 import io.neurocache.edge.rules.VariantSet.Variant;
 import java.util.Arrays;
 import java.util.List;
@@ -195,8 +192,8 @@ class Rfc9111VaryTest {
                         variant("1", -10, 1),
                         new Variant(VaryKey.ANY, 1, Long.MAX_VALUE, Long.MIN_VALUE),
                         new Variant(key("A, B", "A", "\u00fc"), 1, 3, 3));
-        assertEquals(new Valid(set), VariantSet.decode(set.encode()));
-        assertEquals(new Valid(VariantSet.EMPTY), VariantSet.decode(VariantSet.EMPTY.encode()));
+        assertEquals(set, VariantSet.decode(set.encode()));
+        assertEquals(VariantSet.EMPTY, VariantSet.decode(VariantSet.EMPTY.encode()));
         assertNotEquals(set, VariantSet.EMPTY);
     }
 
@@ -206,10 +203,10 @@ class Rfc9111VaryTest {
         for (int i = 0; i < good.length; i++) {
             byte[] bad = good.clone();
             bad[i] ^= 0x40;
-            assertInstanceOf(Corrupt.class, VariantSet.decode(bad));
+            assertNull(VariantSet.decode(bad));
             byte[] cut = Arrays.copyOf(good, i);
-            assertInstanceOf(Corrupt.class, VariantSet.decode(cut));
+            assertNull(VariantSet.decode(cut));
         }
-        assertInstanceOf(Corrupt.class, VariantSet.decode(new byte[100]));
+        assertNull(VariantSet.decode(new byte[100]));
     }
 }

@@ -1,16 +1,16 @@
 package io.neurocache.edge.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.rules.CacheStatus.Collapsing;
 import io.neurocache.edge.rules.CacheStatus.Forwarded;
 import io.neurocache.edge.rules.CacheStatus.Hit;
 import io.neurocache.edge.rules.CacheStatus.Reason;
-import io.neurocache.edge.rules.CacheStatus.Storing;
+import io.neurocache.edge.rules.CacheStatus.Sharing;
 import java.util.Locale;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -23,13 +23,13 @@ class Rfc9211Test {
     @Test
     @DisplayName("§2.1: hit")
     void hit() {
-        assertEquals("NeuroCache; hit; ttl=30", new Hit(30, "").after(null));
+        assertEquals("NeuroCache; hit; ttl=30", new Hit(30, "").fieldValue());
     }
 
     @Test
     @DisplayName("§2.4: ttl may be negative, to indicate staleness")
     void staleHit() {
-        assertEquals("NeuroCache; hit; ttl=-412", new Hit(-412, "").after(null));
+        assertEquals("NeuroCache; hit; ttl=-412", new Hit(-412, "").fieldValue());
     }
 
     @ParameterizedTest
@@ -38,64 +38,36 @@ class Rfc9211Test {
     void forwardReasons(Reason reason) {
         assertEquals(
                 "NeuroCache; fwd=" + reason.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                new Forwarded(
-                                reason,
-                                Forwarded.NO_STATUS,
-                                Forwarded.NO_TTL,
-                                Storing.NOT_STORED,
-                                Collapsing.ALONE,
-                                "")
-                        .after(null));
+                new Forwarded(reason, Forwarded.NO_STATUS, "").fieldValue());
     }
 
     @Test
     void aHitMayHaveADetail() {
         assertEquals(
-                "NeuroCache; hit; ttl=5; detail=lease-lost", new Hit(5, "lease-lost").after(null));
+                "NeuroCache; hit; ttl=5; detail=lease-lost", new Hit(5, "lease-lost").fieldValue());
     }
 
     @Test
     @DisplayName("§2.3, §2.5, §2.6, §2.8: fwd-status, stored, collapsed, detail")
     void allParameters() {
-        CacheStatus all =
-                new Forwarded(
-                        Reason.STALE, 304, 60, Storing.STORED, Collapsing.COLLAPSED, "no-store");
         assertEquals(
-                "NeuroCache; fwd=stale; fwd-status=304; ttl=60; stored; collapsed; detail=no-store",
-                all.after(null));
+                "NeuroCache; fwd=stale; fwd-status=304; stored; detail=no-store",
+                new Forwarded(Reason.STALE, 304, Sharing.STORED, "no-store").fieldValue());
+        assertEquals(
+                "NeuroCache; fwd=uri-miss; fwd-status=200; collapsed",
+                new Forwarded(Reason.URI_MISS, 200, Sharing.COLLAPSED, "").fieldValue());
     }
 
     @Test
-    @DisplayName("§2.8: detail is a token or a string")
+    @DisplayName("§2.8: detail is a token")
     void details() {
-        assertEquals("; detail=\"a b\"", detail("a b"));
-        assertEquals("; detail=\"a\\\"\\\\?\"", detail("a\"\\\u00fc"));
-        assertEquals("; detail=\"1x\"", detail("1x"));
-    }
-
-    private static String detail(String detail) {
-        CacheStatus status =
-                new Forwarded(
-                        Reason.MISS,
-                        CacheStatus.NO_STATUS,
-                        CacheStatus.NO_TTL,
-                        Storing.NOT_STORED,
-                        Collapsing.ALONE,
-                        detail);
-        return status.after(null).substring("NeuroCache; fwd=miss".length());
-    }
-
-    @Test
-    @DisplayName("§2: the caches nearer to the origin come first")
-    void appendedToTheList() {
-        assertEquals("Shield; hit, NeuroCache; hit; ttl=1", new Hit(1, "").after("Shield; hit"));
-        assertEquals("NeuroCache; hit; ttl=1", new Hit(1, "").after(" "));
+        assertThrows(IllegalArgumentException.class, () -> new Hit(1, "a b").fieldValue());
     }
 
     @Test
     void theMemberIsAStructuredField() {
-        String member = new Hit(30, "").after(null).replace("NeuroCache; ", "a;");
-        assertNotNull(StructuredDictionary.parse(member));
+        String member = new Hit(30, "").fieldValue().replace("NeuroCache; ", "a;");
+        assertEquals(1, StructuredDictionary.of(Fields.of("X", member), "X").size());
         assertTrue(Tokens.isToken("NeuroCache"));
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -18,7 +19,6 @@ import io.neurocache.edge.rules.ByteRanges.Multi;
 import io.neurocache.edge.rules.ByteRanges.Single;
 import io.neurocache.edge.rules.ByteRanges.Unsatisfiable;
 import io.neurocache.edge.rules.ByteRanges.Whole;
-import io.neurocache.edge.rules.VariantSet.Valid;
 import io.neurocache.edge.rules.VariantSet.Variant;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -139,7 +139,7 @@ class RulesProperties {
         assertNotNull(ByteRanges.parse(text, 100));
         assertNotNull(CacheControl.ofRequest(Fields.of("Cache-Control", text)));
         assertNotNull(CacheControl.ofResponse(Fields.of("CDN-Cache-Control", text)));
-        UriReference.sameOriginTarget(Messages.get(), text);
+        Invalidation.sameOriginTarget(Messages.get(), text);
         Authority.isValid(text);
         Tokens.unquote(text);
     }
@@ -163,7 +163,7 @@ class RulesProperties {
         }
         Conditional.evaluate(request, response, Conditional.Role.ORIGIN, NOW);
         ByteRanges.select(request, response, 50, NOW);
-        Freshening.validatedBy(List.of(response), response);
+        Freshening.validates(response, response);
         Invalidation.targets(Messages.request("POST").withFields(requestFields), response);
         CacheTag.of(responseFields);
     }
@@ -220,7 +220,7 @@ class RulesProperties {
 
     @Property
     void variantBytesNeverThrow(@ForAll @Size(max = 80) byte[] bytes) {
-        assertNotNull(VariantSet.decode(bytes));
+        assertDoesNotThrow(() -> VariantSet.decode(bytes));
     }
 
     @Property
@@ -236,7 +236,7 @@ class RulesProperties {
             assertEquals(i, match.variantId());
             assertTrue(set.variants().size() <= VariantSet.MAX_VARIANTS);
         }
-        assertEquals(new Valid(set), VariantSet.decode(set.encode()));
+        assertEquals(set, VariantSet.decode(set.encode()));
     }
 
     @Provide

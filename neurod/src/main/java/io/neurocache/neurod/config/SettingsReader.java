@@ -244,7 +244,7 @@ final class SettingsReader {
                             + " exceeds a quarter of the slab size, "
                             + Units.formatSize(largestObject));
         }
-        return Limits.of(values);
+        return new Limits(values);
     }
 
     private void readLimit(String setting, String source, Map<Limit, Long> values) {

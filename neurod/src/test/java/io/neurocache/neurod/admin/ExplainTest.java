@@ -211,7 +211,7 @@ class ExplainTest {
         return VirtualEdge.start(
                 folder,
                 origins.routes(),
-                Limits.of(Map.of(Limit.MAX_BODY, 100_000L)),
+                new Limits(Map.of(Limit.MAX_BODY, 100_000L)),
                 EdgeRig.SLAB_BYTES);
     }
 

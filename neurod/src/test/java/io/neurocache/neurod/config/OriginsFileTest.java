@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,7 +119,11 @@ final class OriginsFileTest {
                         0,
                         60_000,
                         StorePolicy.SetCookie.STRIP,
-                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES),
+                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES,
+                        StorePolicy.Caching.AS_STATED,
+                        StorePolicy.Compression.OFF,
+                        Map.of(),
+                        0),
                 route.storePolicy());
         assertEquals(Duration.ofMinutes(1), route.originGroup().rules().headTimeout());
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;
 import java.nio.file.Files;
@@ -120,7 +121,7 @@ final class SettingsTest {
         assertEquals(List.of(), settings.nodes());
         assertEquals(Path.of("/home/me/.local/state/neurocache/1"), settings.dataDirectory());
         assertEquals(1L << 30, settings.slabBytes());
-        assertEquals(256L << 20, settings.limits().maxBodyBytes());
+        assertEquals(256L << 20, settings.limits().get(Limit.MAX_BODY));
         assertEquals(Eviction.LEARNED, settings.eviction());
         assertEquals(Routes.NONE, settings.routes());
         assertEquals(Duration.ZERO, settings.drainDelay());
@@ -153,10 +154,11 @@ final class SettingsTest {
         flag("--edge-listen", "127.0.0.1:8003");
         flag("--limit", "max-header=4k", "max-streams=7");
         assertEquals(8003, read().listen().port());
-        assertEquals(Duration.ofSeconds(1), read().limits().idleTimeout());
-        assertEquals(3 << 10, read().limits().maxUriBytes());
-        assertEquals(4 << 10, read().limits().maxHeaderBytes());
-        assertEquals(7, read().limits().maxStreams());
+        assertEquals(
+                Duration.ofSeconds(1), Duration.ofMillis(read().limits().get(Limit.IDLE_TIMEOUT)));
+        assertEquals(3 << 10, read().limits().getInt(Limit.MAX_URI));
+        assertEquals(4 << 10, read().limits().getInt(Limit.MAX_HEADER));
+        assertEquals(7, read().limits().getInt(Limit.MAX_STREAMS));
     }
 
     @Test
@@ -275,10 +277,10 @@ final class SettingsTest {
     @Test
     void anObjectMayTakeUpToAQuarterOfTheSlab() throws Exception {
         flag("--slab-size", "64m");
-        assertEquals(16L << 20, read().limits().maxBodyBytes());
+        assertEquals(16L << 20, read().limits().get(Limit.MAX_BODY));
 
         flag("--limit", "max-body=1m");
-        assertEquals(1L << 20, read().limits().maxBodyBytes());
+        assertEquals(1L << 20, read().limits().get(Limit.MAX_BODY));
 
         flag("--limit", "max-body=17m");
         assertEquals(

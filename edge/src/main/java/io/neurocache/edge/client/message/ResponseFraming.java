@@ -2,6 +2,7 @@ package io.neurocache.edge.client.message;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -57,7 +58,7 @@ public sealed interface ResponseFraming {
             return new Rejected("unsupported transfer coding");
         }
         String length = fields.first("Content-Length");
-        long bytes = length == null ? -1 : parseLength(length);
+        long bytes = length == null ? -1 : Tokens.length(length);
         if (length != null && bytes < 0) {
             return new Rejected("invalid Content-Length");
         }
@@ -86,7 +87,7 @@ public sealed interface ResponseFraming {
                     case None _, Length _, Chunked _ -> true;
                     case UntilClose _, WebSocket _, Rejected _ -> false;
                 };
-        return delimited && !http10 && !hasToken(head.fields(), "Connection", "close");
+        return delimited && !http10 && !Tokens.has(head.fields(), "Connection", "close");
     }
 
     /** Returns whether the end of the connection is the end of the body. */
@@ -109,7 +110,7 @@ public sealed interface ResponseFraming {
             for (String parameter : value.split(",", -1)) {
                 String text = parameter.strip().toLowerCase(Locale.ROOT);
                 if (text.startsWith("timeout=")) {
-                    long seconds = parseLength(text.substring("timeout=".length()));
+                    long seconds = Tokens.length(text.substring("timeout=".length()));
                     return seconds < 0 ? usualNanos : nanosBelow(seconds);
                 }
             }
@@ -120,32 +121,5 @@ public sealed interface ResponseFraming {
     private static long nanosBelow(long seconds) {
         long nanos = TimeUnit.SECONDS.toNanos(Math.max(0, seconds - 1));
         return Math.min(nanos, MAX_IDLE_NANOS);
-    }
-
-    private static boolean hasToken(Fields fields, String name, String token) {
-        for (String value : fields.all(name)) {
-            for (String part : value.split(",", -1)) {
-                if (part.strip().equalsIgnoreCase(token)) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    /** Parses a number; -1 unless the text has one to eighteen digits. */
-    private static long parseLength(String text) {
-        if (text.isEmpty() || text.length() > 18) {
-            return -1;
-        }
-        long number = 0;
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < '0' || c > '9') {
-                return -1;
-            }
-            number = 10 * number + (c - '0');
-        }
-        return number;
     }
 }

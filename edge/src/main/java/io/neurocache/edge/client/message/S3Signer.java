@@ -142,12 +142,7 @@ public final class S3Signer {
         StringBuilder encoded = new StringBuilder(path.length() + 16);
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);
-            boolean isPlain =
-                    (c >= 'a' && c <= 'z')
-                            || (c >= 'A' && c <= 'Z')
-                            || (c >= '0' && c <= '9')
-                            || "-._~/".indexOf(c) >= 0;
-            if (isPlain) {
+            if (Tokens.isAlphanumericOr("-._~/", c)) {
                 encoded.append(c);
             } else {
                 encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));

@@ -2,6 +2,7 @@ package io.neurocache.edge.server.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.AsciiString;
+import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -28,21 +29,10 @@ public final class FieldBlockReader {
         return -1;
     }
 
-    /** Parses a Content-Length (RFC 9110 §8.6); -2 if it is not valid. */
+    /** Parses a Content-Length; -2 if it is not valid. */
     public static long parseLength(String value) {
-        int length = value.length();
-        if (length == 0 || length > 18) {
-            return -2;
-        }
-        long result = 0;
-        for (int i = 0; i < length; i++) {
-            char digit = value.charAt(i);
-            if (digit < '0' || digit > '9') {
-                return -2;
-            }
-            result = result * 10 + (digit - '0');
-        }
-        return result;
+        long length = Tokens.length(value);
+        return length < 0 ? -2 : length;
     }
 
     /** Replaces CR, LF and NUL with spaces (RFC 9110 §5.5), because they would split a response. */

@@ -239,9 +239,9 @@ final class HeadParser {
         boolean shape =
                 length == 8
                         && Arrays.equals(line, start, start + 5, HTTP_SLASH, 0, 5)
-                        && isDigit(line[start + 5])
+                        && Tokens.isDigit(line[start + 5])
                         && line[start + 6] == '.'
-                        && isDigit(line[start + 7]);
+                        && Tokens.isDigit(line[start + 7]);
         if (!shape) {
             reject(400, "the request line is malformed");
         } else if (line[start + 5] != '1') {
@@ -250,10 +250,6 @@ final class HeadParser {
             // A higher minor version is treated as the highest supported one (RFC 9112 §2.3).
             version11 = line[start + 7] != '0';
         }
-    }
-
-    private static boolean isDigit(byte b) {
-        return b >= '0' && b <= '9';
     }
 
     private void fieldLine(byte[] line, int length) {
