@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a demo: builds NeuroCache if necessary, starts an origin server and a cluster of three nodes, and sends real
+# Runs a demo: builds NeuroCache, starts an origin server and a cluster of three nodes, and sends real
 # requests that show caching, purging and failover. Needs bash, curl, coreutils and a JDK 25.
 set -euo pipefail
 
@@ -20,6 +20,7 @@ TXT
 }
 
 root=$(CDPATH='' cd -- "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+release=$root/target/neurocache
 state=$root/.playground
 port=${NEURO_PORT:-8080}
 raft_port=${NEURO_RAFT_PORT:-$((port - 1080))}
@@ -519,11 +520,11 @@ prepare() {
   JAVA_HOME=$("$root/bin/find-jdk") || exit 1
   export JAVA_HOME
   # The AOT cache is created later, because that takes longer than the demo.
-  lib=$(NEURO_AOT=never "$root/bin/find-jars") || exit 1
+  NEURO_AOT=never "$root/bin/build" || exit 1
   if [ "$train" = yes ]; then
-    "$root/bin/neurod" add gpt && "$root/bin/neurod" add trainer && "$root/bin/find-jars" replay >/dev/null || exit 1
+    "$root/bin/neurod" add gpt && "$root/bin/neurod" add trainer || exit 1
   fi
-  helper_classes="$lib/*:${lib%/*}/demo/*"
+  helper_classes="$release/lib/*:$release/demo/*"
   helper_options=(-XX:+UseSerialGC -Xmx64m --enable-native-access=ALL-UNNAMED
     -Dlogback.configurationFile=demo/logback.xml -cp "$helper_classes")
   if any_running; then
@@ -556,7 +557,7 @@ prepare() {
 
 # Halves the time of later starts. Created in the background with the lowest priority.
 make_aot_cache() {
-  [ "${NEURO_AOT:-}" != never ] && [ ! -e "${lib%/*}/neurod.aot" ] || return 0
+  [ "${NEURO_AOT:-}" != never ] || return 0
   nohup nice -n 19 "$root/bin/make-aot-cache" >"$state/aot.log" 2>&1 </dev/null &
   disown
 }

@@ -99,8 +99,8 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
 
-    <!-- Where everything that is built goes; -Dquick has a folder of its own. -->
-    <build.folder>target</build.folder>
+    <!-- The unpacked release, which the scripts in bin run. Each program's module writes its part. -->
+    <release.folder>${maven.multiModuleProjectDirectory}/target/neurocache</release.folder>
     <!-- Integration tests that only -Pfull runs. -->
     <excluded.tests>**/*SlowIT.java</excluded.tests>
     <!-- Tests that run a program which a machine may lack or have in any version. Only -Pfull runs them. -->
@@ -384,7 +384,6 @@
   </dependencies>
 
   <build>
-    <directory>${project.basedir}/${build.folder}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -602,8 +601,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dquick compiles without linters, for a first start and for one test after a change. Its folder is its own:
-         ./mvnw verify would take its classes for checked ones. ArchUnit knows tests by target/test-classes. -->
+    <!-- -Dquick compiles without linters, for a first start and for one test after a change. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -612,12 +610,26 @@
         </property>
       </activation>
       <properties>
-        <build.folder>target/quick/target</build.folder>
         <spotless.check.skip>true</spotless.check.skip>
         <skipWebTests>true</skipWebTests>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- Only the linters need these. To the next ./mvnw verify they are new files, so it compiles and
+                   checks the module again. -->
+              <excludes>
+                <exclude>**/package-info.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Tests that are chosen with -Dtest print to the console. -->
     <profile>

@@ -86,5 +86,5 @@ for server in nginx caddy neurod; do
 done
 kill $neurod
 echo "neurod, once for each object:"
-"$(bin/find-jdk)/bin/java" --enable-native-access=ALL-UNNAMED -cp "$(bin/find-jars neurod)/*" \
+"$(bin/find-jdk)/bin/java" --enable-native-access=ALL-UNNAMED -cp 'target/neurocache/lib/*' \
   bench/Codings.java "$file" $older

@@ -54,7 +54,7 @@ trap 'stop; [ -n "${WORK:-}" ] || rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
 [ -d "$bench" ] || ./mvnw -B -ntp -q -pl bench -am package -Dmaven.test.skip -Dspotless.check.skip=true
-bin/find-jars neurod >/dev/null
+bin/build neurod
 
 port() { echo $((base + $1)); }
 list() { # nodes suffix -> 127.0.0.1:PORT,...

@@ -29,18 +29,17 @@ cleanup() {
 trap cleanup EXIT
 
 [ -d neurod/target/test-classes ] || { echo "build first: ./mvnw -pl neurod -am verify -DskipITs" >&2; exit 1; }
-jars=$(NEURO_BUILD=never bin/find-jars neurod)
 
 {
   echo "nodes:"
   for i in 1 2 3; do echo "  - { id: $i, raft: \"127.0.0.1:$((base + i))\", edge: \"127.0.0.1:$((base + 10 + i))\" }"; done
 } >"$work/nodes.yaml"
 for i in 1 2; do
-  NEURO_BUILD=never bin/neurod --id "$i" --config "$work/nodes.yaml" --data-dir "$work/$i" --slab-size 64m 2>"$work/$i.log" &
+  bin/neurod --id "$i" --config "$work/nodes.yaml" --data-dir "$work/$i" --slab-size 64m 2>"$work/$i.log" &
   pids[i]=$!
 done
 coproc LOAD { exec "$JAVA_HOME/bin/java" -Xmx256m --enable-native-access=ALL-UNNAMED \
-  -cp "neurod/target/test-classes:$jars/*" io.neurocache.neurod.PlacementLoad 3 "$work/3" \
+  -cp "neurod/target/test-classes:target/neurocache/lib/*" io.neurocache.neurod.PlacementLoad 3 "$work/3" \
   "127.0.0.1:$((base + 1))" "127.0.0.1:$((base + 2))" "127.0.0.1:$((base + 3))" 2>"$work/3.log"; }
 pids[3]=$LOAD_PID
 exec 3<&"${LOAD[0]}" 4>&"${LOAD[1]}"

@@ -26,7 +26,7 @@
 
   <build>
     <plugins>
-      <!-- What bin/neuroctl runs: target/neuroctl/lib, jars only. It is emptied first, so that no jar of
+      <!-- What bin/neuroctl runs: lib/neuroctl, jars only. It is emptied first, so that no jar of
            an earlier version stays on the class path; a running program keeps the files it has open. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -42,7 +42,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/neuroctl/lib</directory>
+                  <directory>${release.folder}/lib/neuroctl</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -56,7 +56,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.build.directory}/neuroctl/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/neuroctl</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -67,12 +67,12 @@
         <executions>
           <execution>
             <id>fill-lib</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/neuroctl/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/neuroctl</outputDirectory>
               <includeScope>runtime</includeScope>
               <!-- The raft module brings them for its servers; its client needs neither. -->
               <excludeGroupIds>io.netty,org.slf4j</excludeGroupIds>

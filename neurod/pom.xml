@@ -75,7 +75,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- What bin/neurod runs: target/neurod/lib, jars only. It is emptied first, so that no jar of
+      <!-- The daemon's jars, the scripts and the docs of the release. They are deleted first, so that no jar of
            an earlier version stays on the class path; a running daemon keeps the files it has open. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -91,9 +91,51 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/neurod/lib</directory>
+                  <directory>${release.folder}</directory>
+                  <includes>
+                    <include>lib/*.jar</include>
+                    <include>bin/**</include>
+                    <include>docs/**</include>
+                  </includes>
                 </fileset>
               </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>scripts-and-docs</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${release.folder}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.basedir}/..</directory>
+                  <includes>
+                    <include>bin/*</include>
+                    <include>docs/**</include>
+                    <include>CHANGELOG.md</include>
+                    <include>CONTRIBUTING.md</include>
+                    <include>LICENSE</include>
+                    <include>README.md</include>
+                    <include>SECURITY.md</include>
+                    <include>nodes.yaml</include>
+                    <include>origins.yaml</include>
+                  </includes>
+                  <excludes>
+                    <exclude>bin/build*</exclude>
+                    <exclude>bin/find-node</exclude>
+                    <exclude>**/*.py</exclude>
+                  </excludes>
+                </resource>
+              </resources>
             </configuration>
           </execution>
         </executions>
@@ -105,7 +147,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.build.directory}/neurod/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -116,12 +158,12 @@
         <executions>
           <execution>
             <id>fill-lib</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/neurod/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <!-- Brought in by Netty's native jars; neurod does not run there. -->
               <excludeClassifiers>windows-x86_64</excludeClassifiers>

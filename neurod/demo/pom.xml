@@ -27,10 +27,30 @@
   </dependencies>
 
   <build>
-    <!-- Without a version, so that a build replaces the jar of another version. -->
-    <finalName>demo</finalName>
     <plugins>
-      <!-- Beside the daemon's lib/, with which it shares all other jars. -->
+      <!-- Beside the daemon's lib/, with which it shares all other jars. The old jar is deleted first, so that a
+           running demo keeps the file it has open. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>empty-lib</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${release.folder}/demo</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -38,7 +58,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.basedir}/../${build.folder}/neurod/demo</outputDirectory>
+              <outputDirectory>${release.folder}/demo</outputDirectory>
             </configuration>
           </execution>
         </executions>

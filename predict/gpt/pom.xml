@@ -34,7 +34,7 @@
     <!-- Without a version, so that a build replaces the jar of another version. -->
     <finalName>gpt</finalName>
     <plugins>
-      <!-- The daemon takes the jars of target/gpt/lib if bin/add-part has put ONNX Runtime there. The other one is
+      <!-- The daemon takes the jars of lib/gpt if bin/add-part has put ONNX Runtime there. The other one is
            small models with random weights, for the tests of the daemon. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -43,7 +43,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.build.directory}/gpt/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/gpt</outputDirectory>
             </configuration>
           </execution>
           <execution>

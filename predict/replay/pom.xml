@@ -44,7 +44,7 @@
 
   <build>
     <plugins>
-      <!-- What bin/neurod replay runs: target/replay/lib, jars only. -->
+      <!-- What bin/neurod replay runs: lib/replay, jars only. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -59,7 +59,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/replay/lib</directory>
+                  <directory>${release.folder}/lib/replay</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -73,7 +73,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.build.directory}/replay/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/replay</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -84,12 +84,12 @@
         <executions>
           <execution>
             <id>fill-lib</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/replay/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/replay</outputDirectory>
               <includeScope>runtime</includeScope>
               <!-- Large, and only for GPT-2: bin/launch adds it if it is installed. -->
               <excludeArtifactIds>onnxruntime</excludeArtifactIds>

@@ -53,7 +53,7 @@
 
   <build>
     <plugins>
-      <!-- What bin/neurod train runs: target/trainer/lib, jars only. -->
+      <!-- What bin/neurod train runs: lib/trainer, jars only. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -68,7 +68,7 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/trainer/lib</directory>
+                  <directory>${release.folder}/lib/trainer</directory>
                 </fileset>
               </filesets>
             </configuration>
@@ -82,7 +82,7 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <outputDirectory>${project.build.directory}/trainer/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/trainer</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -93,12 +93,12 @@
         <executions>
           <execution>
             <id>fill-lib</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/trainer/lib</outputDirectory>
+              <outputDirectory>${release.folder}/lib/trainer</outputDirectory>
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>

@@ -54,7 +54,7 @@
   </build>
 
   <profiles>
-    <!-- bin/neurod builds without tests. -->
+    <!-- bin/build builds without tests. -->
     <profile>
       <id>tests</id>
       <activation>

@@ -7,67 +7,20 @@
   <baseDirectory>neurocache-${project.version}</baseDirectory>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/../bin</directory>
+      <directory>${release.folder}/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/neurod/lib</directory>
-      <outputDirectory>lib</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <!-- bin/make-aot-cache needs the demo origin. -->
-    <fileSet>
-      <directory>${project.build.directory}/neurod/demo</directory>
-      <outputDirectory>demo</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../neuroctl/${build.folder}/neuroctl/lib</directory>
-      <outputDirectory>lib/neuroctl</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <!-- Without ONNX Runtime, which "neurod add gpt" adds. -->
-    <fileSet>
-      <directory>${project.basedir}/../predict/gpt/${build.folder}/gpt/lib</directory>
-      <outputDirectory>lib/gpt</outputDirectory>
-      <includes>
-        <include>gpt.jar</include>
-      </includes>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../predict/replay/${build.folder}/replay/lib</directory>
-      <outputDirectory>lib/replay</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${release.folder}</directory>
       <outputDirectory>.</outputDirectory>
-      <includes>
-        <include>CHANGELOG.md</include>
-        <include>CONTRIBUTING.md</include>
-        <include>LICENSE</include>
-        <include>README.md</include>
-        <include>SECURITY.md</include>
-        <include>nodes.yaml</include>
-        <include>origins.yaml</include>
-      </includes>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../docs</directory>
-      <outputDirectory>docs</outputDirectory>
       <excludes>
-        <exclude>**/*.py</exclude>
-        <exclude>**/*.sh</exclude>
+        <exclude>bin/**</exclude>
+        <!-- What "neurod add" and bin/make-aot-cache have added on this machine. -->
+        <exclude>lib/gpt/onnxruntime-*</exclude>
+        <exclude>lib/trainer/**</exclude>
+        <exclude>*.aot*</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -129,7 +128,7 @@ class UnusedMethodsTest {
                 && namesInTrainer.contains(isConstructor ? type : method.name());
     }
 
-    /** Returns a module's main classes of this build, whose folder depends on {@code -Dquick}. */
+    /** Returns a module's main classes of this build. */
     private static Path classesOf(String module) throws URISyntaxException {
         Path tests =
                 Path.of(
@@ -138,13 +137,7 @@ class UnusedMethodsTest {
                                 .getCodeSource()
                                 .getLocation()
                                 .toURI());
-        Path bench = tests;
-        while (!bench.endsWith("bench")) {
-            bench = Objects.requireNonNull(bench.getParent(), "the tests are not below bench");
-        }
-        return bench.resolveSibling(module)
-                .resolve(bench.relativize(tests))
-                .resolveSibling("classes");
+        return tests.resolve("../../..").normalize().resolve(module).resolve("target/classes");
     }
 
     private static List<Path> files(Path directory, String suffix) throws IOException {

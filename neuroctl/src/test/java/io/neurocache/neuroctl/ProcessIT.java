@@ -32,10 +32,10 @@ class ProcessIT {
 
     @TempDir Path folder;
 
-    /** Returns the packaged program's jars, of a quick build, too. */
     private static Path jars() {
         var classes = ProcessIT.class.getProtectionDomain().getCodeSource().getLocation();
-        return Path.of(URI.create(classes.toString())).resolveSibling("neuroctl/lib");
+        Path project = Path.of(URI.create(classes.toString())).resolve("../../..").normalize();
+        return project.resolve("target/neurocache/lib/neuroctl");
     }
 
     static String java() {

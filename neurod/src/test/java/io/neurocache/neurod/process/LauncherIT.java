@@ -63,15 +63,49 @@ class LauncherIT {
     @ValueSource(strings = {"neurod", "neuroctl"})
     void theJvmNeverHasTheCLocale(String program) throws Exception {
         Files.createDirectories(root.resolve("lib/neuroctl"));
+        Files.createFile(root.resolve("lib/neurod.jar"));
+        Files.createFile(root.resolve("lib/neuroctl/neuroctl.jar"));
         assertEquals("C.UTF-8\n", run(0, program, Map.of("LC_ALL", "C")));
         assertEquals("de_DE.UTF-8\n", run(0, program, Map.of("LC_ALL", "de_DE.UTF-8")));
     }
 
-    @Test
-    void nothingIsBuiltIfThatIsForbidden() throws Exception {
+    /** Makes a clone whose Maven runs this script. */
+    private void cloneWithMaven(String script) throws IOException {
         Files.createFile(root.resolve("pom.xml"));
-        String output = run(1, "neurod", Map.of("NEURO_BUILD", "never"));
-        assertTrue(output.contains("NEURO_BUILD=never prevents building it"), output);
+        Path maven = Files.writeString(root.resolve("mvnw"), "#!/bin/sh\n" + script);
+        assertTrue(maven.toFile().setExecutable(true));
+    }
+
+    @Test
+    void onlyTheFirstStartInACloneCallsMaven() throws Exception {
+        cloneWithMaven(
+                """
+                echo called >>calls
+                mkdir -p target/neurocache/lib
+                touch target/neurocache/lib/neurod-1.jar
+                echo BUILD SUCCESS
+                """);
+        Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
+        String classPath = "-cp " + root.toRealPath() + "/target/neurocache/lib/neurod-1.jar ";
+        for (int start = 0; start < 2; start++) {
+            String output = run(0, "neurod", Map.of("NEURO_AOT", "never"));
+            assertTrue(output.contains(classPath), output);
+        }
+        assertEquals("called\n", Files.readString(root.resolve("calls")));
+    }
+
+    @Test
+    void aFailedBuildShowsItsErrorsAndStartsNothing() throws Exception {
+        cloneWithMaven("echo '[ERROR] Node.java: missing brace'; exit 1");
+        String output = run(1, "neuroctl", Map.of());
+        assertTrue(output.contains("[ERROR] Node.java: missing brace"), output);
+        assertTrue(output.endsWith("/target/build.log for the full output\n"), output);
+    }
+
+    @Test
+    void anArchiveWithoutJarsBuildsNothing() throws Exception {
+        String output = run(1, "neurod", Map.of());
+        assertTrue(output.contains("unpack the archive again"), output);
     }
 
     /** Makes an archive's directories, and a part whose library has this content. */

@@ -20,9 +20,8 @@ import java.util.stream.Stream;
 final class PackagedNeurod {
     static final String MAIN = "io.neurocache.neurod.Neurod";
 
-    /** The build directory: {@code target}, or that of a quick build. */
     private static final Path BUILD = buildFolder();
-
+    private static final Path RELEASE = BUILD.resolve("../../target/neurocache").normalize();
     private static final String CLASS_PATH = classPath();
     private static final Path OPTIONS = Path.of("..", "bin", "neurod.options").toAbsolutePath();
 
@@ -80,7 +79,7 @@ final class PackagedNeurod {
 
     /** Returns the jars of the program in {@code lib}, or that of the demo in {@code demo}. */
     static List<Path> jars(String directory) {
-        try (Stream<Path> files = Files.list(BUILD.resolve("neurod").resolve(directory))) {
+        try (Stream<Path> files = Files.list(RELEASE.resolve(directory))) {
             return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException("the daemon is not packaged: run ./mvnw verify", e);
