@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
@@ -17,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * that are slow, fail, or drop the connection on purpose. {@code /stats} returns how often each
  * path was requested, which shows what the cache has saved.
  *
- * <p>Listens on the loopback address only. Uses one virtual thread per request; safe from any
- * thread.
+ * <p>Listens on the loopback address only. Uses one virtual thread per request.
  */
 public final class DemoOrigin implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DemoOrigin.class);
@@ -28,16 +28,15 @@ public final class DemoOrigin implements AutoCloseable {
     private static final int MAX_LOGGED = 128;
 
     private final HttpServer server;
-    private final ExecutorService threads;
-    private final Site site;
-    private final RequestCounts counts;
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("demo-", 0).factory());
+    private final RequestCounts counts = new RequestCounts();
+    private final Site site = new Site(counts);
     private final AtomicLong requests = new AtomicLong();
 
-    private DemoOrigin(HttpServer server, Site site, RequestCounts counts) {
-        this.server = server;
-        this.site = site;
-        this.counts = counts;
-        threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("demo-", 0).factory());
+    private DemoOrigin(int port) throws IOException {
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        server = HttpServer.create(new InetSocketAddress(loopback, port), BACKLOG);
     }
 
     /**
@@ -46,11 +45,7 @@ public final class DemoOrigin implements AutoCloseable {
      * @param port the TCP port on 127.0.0.1, 0 for any free one
      */
     public static DemoOrigin start(int port) throws IOException {
-        RequestCounts counts = new RequestCounts();
-        Site site = Site.load(counts);
-        InetSocketAddress address =
-                new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
-        DemoOrigin origin = new DemoOrigin(HttpServer.create(address, BACKLOG), site, counts);
+        DemoOrigin origin = new DemoOrigin(port);
         origin.server.createContext("/", origin::handle);
         origin.server.setExecutor(origin.threads);
         origin.server.start();
@@ -85,11 +80,13 @@ public final class DemoOrigin implements AutoCloseable {
                         .set("Demo-Request", Long.toString(requests.incrementAndGet()));
             }
             demoResponse.send(exchange);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // The origin stops.
         }
     }
 
     private static DemoResponse methodNotAllowed() {
-        return DemoResponse.text(405, "text/plain; charset=utf-8", "this site is read-only\n")
+        return DemoResponse.text(405, DemoResponse.PLAIN, "no-store", "this site is read-only\n")
                 .with("Allow", "GET, HEAD");
     }
 
@@ -112,7 +109,7 @@ public final class DemoOrigin implements AutoCloseable {
         System.setProperty("sun.net.httpserver.nodelay", "true");
         try {
             System.out.println("http://127.0.0.1:" + start(port).port());
-        } catch (java.net.BindException e) {
+        } catch (BindException e) {
             err.println("demo origin: cannot listen on 127.0.0.1:" + port + ": " + e.getMessage());
             System.exit(1);
         }

@@ -1,34 +1,40 @@
 package io.neurocache.neurod.demo;
 
-import com.sun.net.httpserver.HttpExchange;
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** A response of the demo origin. Immutable; sent once, on any thread. */
+import com.sun.net.httpserver.HttpExchange;
+import io.neurocache.edge.http.Fields;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+
+/** A response of the demo origin. */
 sealed interface DemoResponse {
+    String PLAIN = "text/plain; charset=utf-8";
+
     /** Returns the status, or 0 if no response is sent. */
     int status();
 
-    void send(HttpExchange exchange) throws IOException;
+    void send(HttpExchange exchange) throws IOException, InterruptedException;
 
-    static Reply text(int status, String type, String text) {
-        Body body = Body.of(text.getBytes(StandardCharsets.UTF_8));
-        return new Reply(status, Map.of("Content-Type", type), body, 0, body.lengthBytes());
+    static Reply text(int status, String type, String cacheControl, String text) {
+        byte[] body = text.getBytes(UTF_8);
+        return new Reply(
+                status,
+                Fields.of("Content-Type", type, "Cache-Control", cacheControl),
+                body,
+                0,
+                body.length);
     }
 
     /** A header with {@code count} bytes of a body from {@code offset}. */
-    record Reply(int status, Map<String, String> headers, Body body, long offset, long count)
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Reply(int status, Fields headers, byte[] body, int offset, int count)
             implements DemoResponse {
         Reply with(String name, String value) {
-            Map<String, String> all = new TreeMap<>(headers);
-            all.put(name, value);
-            return new Reply(status, all, body, offset, count);
+            return new Reply(
+                    status, headers.toBuilder().add(name, value).build(), body, offset, count);
         }
 
         @Override
@@ -41,7 +47,9 @@ sealed interface DemoResponse {
             boolean hasBody = count > 0 && !isHead;
             exchange.sendResponseHeaders(status, hasBody ? count : -1);
             if (hasBody) {
-                body.write(exchange.getResponseBody(), offset, count);
+                // In pieces, because the server copies what it is given at once.
+                new ByteArrayInputStream(body, offset, count)
+                        .transferTo(exchange.getResponseBody());
             }
         }
     }
@@ -54,8 +62,8 @@ sealed interface DemoResponse {
         }
 
         @Override
-        public void send(HttpExchange exchange) throws IOException {
-            exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+        public void send(HttpExchange exchange) throws IOException, InterruptedException {
+            exchange.getResponseHeaders().set("Content-Type", PLAIN);
             exchange.getResponseHeaders().set("Cache-Control", "public, max-age=30");
             if (exchange.getRequestMethod().equals("HEAD")) {
                 exchange.sendResponseHeaders(200, -1);
@@ -64,9 +72,8 @@ sealed interface DemoResponse {
             exchange.sendResponseHeaders(200, 0);
             OutputStream out = exchange.getResponseBody();
             for (int line = 1; line <= lines; line++) {
-                delay(pause);
-                out.write(
-                        ("drop " + line + " of " + lines + "\n").getBytes(StandardCharsets.UTF_8));
+                Thread.sleep(pause);
+                out.write(("drop " + line + " of " + lines + "\n").getBytes(UTF_8));
                 out.flush();
             }
         }
@@ -86,7 +93,7 @@ sealed interface DemoResponse {
     }
 
     /** Closes the connection after the first half of the body. */
-    record Truncated(Body body) implements DemoResponse {
+    record Truncated(int lengthBytes) implements DemoResponse {
         @Override
         public int status() {
             return 200;
@@ -95,24 +102,11 @@ sealed interface DemoResponse {
         @Override
         public void send(HttpExchange exchange) throws IOException {
             exchange.getResponseHeaders().set("Cache-Control", "public, max-age=60");
-            exchange.sendResponseHeaders(200, body.lengthBytes());
+            exchange.sendResponseHeaders(200, lengthBytes);
             OutputStream out = exchange.getResponseBody();
-            body.write(out, 0, body.lengthBytes() / 2);
+            out.write(new byte[lengthBytes / 2]);
             out.flush();
             exchange.close();
-        }
-    }
-
-    /** Waits, as a busy origin does. */
-    static void delay(Duration pause) throws InterruptedIOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(pause.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            InterruptedIOException stopped =
-                    new InterruptedIOException("interrupted while delaying a response");
-            stopped.initCause(e);
-            throw stopped;
         }
     }
 }

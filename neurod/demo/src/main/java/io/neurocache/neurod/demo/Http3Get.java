@@ -40,7 +40,7 @@ public final class Http3Get {
     private static final String USAGE = "usage: Http3Get https://127.0.0.1:PORT/PATH";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int MAX_BODY_BYTES = 64 * 1024 * 1024;
+
     private static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
     private Http3Get() {}
@@ -54,7 +54,7 @@ public final class Http3Get {
         try {
             Http3Response response = get(new URI(args[0]));
             System.err.print(response.head());
-            response.body().write(System.out, 0, response.body().lengthBytes());
+            System.out.write(response.body());
             System.out.flush();
         } catch (URISyntaxException | IllegalArgumentException e) {
             System.err.println("http3: " + e.getMessage() + "\n" + USAGE);
@@ -110,9 +110,7 @@ public final class Http3Get {
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Http3Response> response = new CompletableFuture<>();
         QuicStreamChannel stream =
-                await(
-                        Http3.newRequestStream(
-                                connection, new Http3Response.Reader(response, MAX_BODY_BYTES)));
+                await(Http3.newRequestStream(connection, new Http3Response.Reader(response)));
         stream.writeAndFlush(request(uri)).addListener(QuicStreamChannel.SHUTDOWN_OUTPUT);
         return response.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }

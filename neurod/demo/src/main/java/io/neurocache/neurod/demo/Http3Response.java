@@ -14,18 +14,19 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param head the status line and the header fields as {@code name: value}, one per line
  */
-record Http3Response(String head, Body body) {
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Http3Response(String head, byte[] body) {
 
     /** Reads a response from its stream. Event loop only. */
     static final class Reader extends Http3RequestStreamInboundHandler {
+        private static final int MAX_BODY_BYTES = 64 << 20;
+
         private final CompletableFuture<Http3Response> response;
-        private final int maxBodyBytes;
         private final StringBuilder head = new StringBuilder(256);
         private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
-        Reader(CompletableFuture<Http3Response> response, int maxBodyBytes) {
+        Reader(CompletableFuture<Http3Response> response) {
             this.response = response;
-            this.maxBodyBytes = maxBodyBytes;
         }
 
         @Override
@@ -49,8 +50,8 @@ record Http3Response(String head, Body body) {
         protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame)
                 throws IOException {
             try {
-                if (body.size() + frame.content().readableBytes() > maxBodyBytes) {
-                    throw new IOException("the body is larger than " + maxBodyBytes + " bytes");
+                if (body.size() + frame.content().readableBytes() > MAX_BODY_BYTES) {
+                    throw new IOException("the body is larger than " + MAX_BODY_BYTES + " bytes");
                 }
                 frame.content().readBytes(body, frame.content().readableBytes());
             } finally {
@@ -64,7 +65,7 @@ record Http3Response(String head, Body body) {
                 response.completeExceptionally(
                         new IOException("the stream ended without a response"));
             }
-            response.complete(new Http3Response(head.toString(), Body.of(body.toByteArray())));
+            response.complete(new Http3Response(head.toString(), body.toByteArray()));
             var _ = ctx.close();
         }
 

@@ -1,111 +1,71 @@
 package io.neurocache.neurod.demo;
 
-import com.sun.net.httpserver.Headers;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpExchange;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
+import io.neurocache.base.Sha256;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.ByteRanges;
+import io.neurocache.edge.rules.Conditional;
 import java.util.HexFormat;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
- * A representation with validators. Responds with 200, 206, 304 or 416, depending on the request's
- * conditions (RFC 9110 §13 and §14). Immutable; safe from any thread.
- *
- * @param type the Content-Type
- * @param cacheControl the Cache-Control
- * @param etag a strong entity tag, including its quotes
+ * A representation with validators. Responds with 200, 206, 304, 412 or 416, depending on the
+ * request's conditions (RFC 9110 §13 and §14).
  */
-record Page(String type, String cacheControl, String etag, Body body) {
+final class Page {
     /** The modification time of all pages, fixed so that responses never differ. */
-    private static final ZonedDateTime LAST_MODIFIED =
-            ZonedDateTime.of(2026, 1, 1, 12, 0, 0, 0, ZoneOffset.UTC);
+    static final String LAST_MODIFIED_TEXT = "Thu, 01 Jan 2026 12:00:00 GMT";
 
-    static final String LAST_MODIFIED_TEXT =
-            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
-                    .format(LAST_MODIFIED);
+    private final Fields fields;
+    private final byte[] body;
 
-    static Page of(String type, String cacheControl, byte[] content) {
-        return new Page(type, cacheControl, "\"" + digest(content) + "\"", Body.of(content));
+    Page(String type, String cacheControl, byte[] body) {
+        String etag = "\"" + HexFormat.of().formatHex(Sha256.of(body), 0, 8) + "\"";
+        this.fields =
+                Fields.builder()
+                        .add("Content-Type", type)
+                        .add("Cache-Control", cacheControl)
+                        .add("ETag", etag)
+                        .add("Last-Modified", LAST_MODIFIED_TEXT)
+                        .add("Accept-Ranges", "bytes")
+                        .build();
+        this.body = body;
     }
 
-    static Page of(String type, String cacheControl, String content) {
-        return of(type, cacheControl, content.getBytes(StandardCharsets.UTF_8));
+    static Page text(String cacheControl, String text) {
+        return new Page(DemoResponse.PLAIN, cacheControl, text.getBytes(UTF_8));
     }
 
-    /** Returns the response to a GET or HEAD request. */
+    /** Returns the response to a GET or HEAD request. Several ranges select the whole page. */
     DemoResponse.Reply reply(HttpExchange exchange) {
-        Map<String, String> headers = new TreeMap<>();
-        headers.put("Cache-Control", cacheControl);
-        headers.put("ETag", etag);
-        headers.put("Last-Modified", LAST_MODIFIED_TEXT);
-        if (isUnchanged(exchange.getRequestHeaders())) {
-            return new DemoResponse.Reply(304, headers, body, 0, 0);
+        Fields.Builder received = Fields.builder();
+        exchange.getRequestHeaders()
+                .forEach((name, values) -> received.add(name, String.join(", ", values)));
+        RequestHead request =
+                new RequestHead(exchange.getRequestMethod(), "http", "", "/", received.build());
+        ResponseHead head = new ResponseHead(200, fields);
+        long now = System.currentTimeMillis();
+        Conditional.Outcome outcome =
+                Conditional.evaluate(request, head, Conditional.Role.ORIGIN, now);
+        if (outcome == Conditional.Outcome.NOT_MODIFIED) {
+            return new DemoResponse.Reply(304, Conditional.notModifiedFields(fields), body, 0, 0);
         }
-        headers.put("Content-Type", type);
-        headers.put("Accept-Ranges", "bytes");
-        DemoResponse.Reply whole =
-                new DemoResponse.Reply(200, headers, body, 0, body.lengthBytes());
-        return switch (range(exchange)) {
-            case ByteRange.Whole() -> whole;
-            case ByteRange.Part part -> {
-                String is = part.first() + "-" + part.last() + "/" + body.lengthBytes();
-                headers.put("Content-Range", "bytes " + is);
-                yield new DemoResponse.Reply(206, headers, body, part.first(), part.count());
-            }
-            case ByteRange.Unsatisfiable() -> {
-                headers.put("Content-Range", "bytes */" + body.lengthBytes());
-                yield new DemoResponse.Reply(416, headers, body, 0, 0);
-            }
+        if (outcome == Conditional.Outcome.PRECONDITION_FAILED) {
+            return new DemoResponse.Reply(412, Fields.EMPTY, body, 0, 0);
+        }
+        return switch (ByteRanges.select(request, head, body.length, now)) {
+            case ByteRanges.Whole _, ByteRanges.Multi _ ->
+                    new DemoResponse.Reply(200, fields, body, 0, body.length);
+            case ByteRanges.Single part ->
+                    new DemoResponse.Reply(
+                                    206, fields, body, (int) part.first(), (int) part.length())
+                            .with("Content-Range", ByteRanges.contentRange(part, body.length));
+            case ByteRanges.Unsatisfiable _ ->
+                    new DemoResponse.Reply(416, fields, body, 0, 0)
+                            .with("Content-Range", ByteRanges.unsatisfiedContentRange(body.length));
         };
-    }
-
-    private ByteRange range(HttpExchange exchange) {
-        String range = exchange.getRequestHeaders().getFirst("Range");
-        if (range == null || !exchange.getRequestMethod().equals("GET")) {
-            return new ByteRange.Whole();
-        }
-        String ifRange = exchange.getRequestHeaders().getFirst("If-Range");
-        boolean isSame =
-                ifRange == null || ifRange.equals(etag) || ifRange.equals(LAST_MODIFIED_TEXT);
-        return isSame ? ByteRange.parse(range, body.lengthBytes()) : new ByteRange.Whole();
-    }
-
-    private boolean isUnchanged(Headers request) {
-        String tags = request.getFirst("If-None-Match");
-        if (tags != null) {
-            return Arrays.stream(tags.split(",", -1))
-                    .map(String::strip)
-                    .map(tag -> tag.startsWith("W/") ? tag.substring(2) : tag)
-                    .anyMatch(tag -> tag.equals(etag) || tag.equals("*"));
-        }
-        String since = request.getFirst("If-Modified-Since");
-        return since != null && !LAST_MODIFIED.toInstant().isAfter(instant(since));
-    }
-
-    /** An invalid date counts as long ago, because RFC 9110 §13.1.3 requires it to be ignored. */
-    private static Instant instant(String date) {
-        try {
-            return Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date));
-        } catch (DateTimeException _) {
-            return Instant.EPOCH;
-        }
-    }
-
-    private static String digest(byte[] content) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
-            return HexFormat.of().formatHex(hash, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform supports SHA-256", e);
-        }
     }
 }

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * Counts requests by path and query, to show how often the origin was contacted. Tracks at most
- * {@value #MAX_PATHS} paths; further ones are counted as "other". Safe from any thread.
+ * {@value #MAX_PATHS} paths; further ones are counted as "other".
  */
 final class RequestCounts {
     static final int MAX_PATHS = 1_000;
@@ -24,10 +24,6 @@ final class RequestCounts {
         private Count plus(boolean isNotModified) {
             return new Count(requests + 1, notModified + (isNotModified ? 1 : 0));
         }
-
-        private String toJson() {
-            return "{\"requests\":" + requests + ",\"not_modified\":" + notModified + "}";
-        }
     }
 
     synchronized void add(String path, int status) {
@@ -39,38 +35,11 @@ final class RequestCounts {
         return counts.getOrDefault(path, Count.NONE);
     }
 
-    /** Returns an object with the total and the counts of each path. */
-    synchronized String toJson() {
-        StringBuilder json = new StringBuilder(256);
-        long total = 0;
-        for (Map.Entry<String, Count> entry : counts.entrySet()) {
-            total += entry.getValue().requests();
-            json.append(json.isEmpty() ? "" : ",\n  ")
-                    .append('"')
-                    .append(escaped(entry.getKey()))
-                    .append("\":")
-                    .append(entry.getValue().toJson());
-        }
-        return "{\"total\":" + total + ",\"paths\":{\n  " + json + "\n}}\n";
-    }
+    /** The counts of each path, and the sum of their requests. */
+    record All(long total, Map<String, Count> paths) {}
 
-    /** Returns the counts of one path, as in {@link #toJson()}. */
-    String toJson(String path) {
-        return of(path).toJson() + "\n";
-    }
-
-    private static String escaped(String text) {
-        StringBuilder escaped = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                escaped.append('\\').append(c);
-            } else if (c < ' ') {
-                escaped.append(String.format("\\u%04x", (int) c));
-            } else {
-                escaped.append(c);
-            }
-        }
-        return escaped.toString();
+    synchronized All all() {
+        return new All(
+                counts.values().stream().mapToLong(Count::requests).sum(), new TreeMap<>(counts));
     }
 }

@@ -1,141 +1,142 @@
 package io.neurocache.neurod.demo;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.neurocache.cluster.admin.AdminJson;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** The pages of the demo site. Safe from any thread. */
+/** The pages of the demo site. */
 final class Site {
-    static final long VIDEO_BYTES = 20L * 1024 * 1024;
+    static final int VIDEO_BYTES = 20 << 20;
 
     private static final int MAX_SLOW_MILLIS = 30_000;
-    private static final String PLAIN = "text/plain; charset=utf-8";
+    private static final String HTML = "text/html; charset=utf-8";
     private static final Map<String, String> GREETINGS =
             Map.of("en", "Good morning\n", "de", "Guten Morgen\n", "fr", "Bonjour\n");
 
-    private final Map<String, Page> pages;
+    private final Map<String, Page> pages = new HashMap<>();
     private final RequestCounts counts;
     private final AtomicLong flakyRequests = new AtomicLong();
     private final AtomicLong edition = new AtomicLong(1);
 
-    private Site(Map<String, Page> pages, RequestCounts counts) {
-        this.pages = pages;
-        this.counts = counts;
-    }
-
     /** Loads the site's files. */
-    static Site load(RequestCounts counts) throws IOException {
-        Map<String, Page> pages = new LinkedHashMap<>();
-        Page index = file("index.html", "text/html; charset=utf-8", "public, max-age=60");
-        pages.put("/", index);
-        pages.put("/index.html", index);
-        pages.put("/about.html", file("about.html", "text/html; charset=utf-8", "max-age=60"));
-        pages.put("/style.css", file("style.css", "text/css", "public, max-age=3600"));
-        pages.put("/app.js", file("app.js", "text/javascript", "public, max-age=3600"));
-        pages.put(
-                "/transport.html",
-                file("transport.html", "text/html; charset=utf-8", "max-age=60"));
-        pages.put("/transport.js", file("transport.js", "text/javascript", "max-age=3600"));
-        pages.put("/logo.svg", file("logo.svg", "image/svg+xml", "public, max-age=86400"));
+    Site(RequestCounts counts) throws IOException {
+        this.counts = counts;
+        addFile("/index.html", HTML, "public, max-age=60");
+        addFile("/about.html", HTML, "max-age=60");
+        addFile("/style.css", "text/css", "public, max-age=3600");
+        addFile("/app.js", "text/javascript", "public, max-age=3600");
+        addFile("/transport.html", HTML, "max-age=60");
+        addFile("/transport.js", "text/javascript", "max-age=3600");
+        addFile("/logo.svg", "image/svg+xml", "public, max-age=86400");
         pages.put(
                 "/picture.png",
-                Page.of("image/png", "public, max-age=86400, immutable", Picture.png()));
+                new Page("image/png", "public, max-age=86400, immutable", Picture.png()));
+        byte[] video = new byte[VIDEO_BYTES];
+        new SplittableRandom(1).nextBytes(video); // The same in every run.
         pages.put(
-                "/video.bin",
-                new Page(
-                        "application/octet-stream",
-                        "public, max-age=3600",
-                        "\"video-1\"",
-                        new Noise(VIDEO_BYTES)));
-        pages.put("/short", Page.of(PLAIN, "public, max-age=2", "fresh for two seconds\n"));
-        pages.put("/private", Page.of(PLAIN, "private, max-age=60", "for one reader only\n"));
-        return new Site(pages, counts);
+                "/video.bin", new Page("application/octet-stream", "public, max-age=3600", video));
+        pages.put("/short", Page.text("public, max-age=2", "fresh for two seconds\n"));
+        pages.put("/private", Page.text("private, max-age=60", "for one reader only\n"));
+    }
+
+    private void addFile(String path, String type, String cacheControl) throws IOException {
+        try (InputStream in = Site.class.getResourceAsStream("/demo" + path)) {
+            if (in == null) {
+                throw new FileNotFoundException("missing resource: " + path);
+            }
+            pages.put(path, new Page(type, cacheControl, in.readAllBytes()));
+        }
     }
 
     /** Returns the response to a GET or HEAD request. */
-    DemoResponse respond(HttpExchange exchange) throws IOException {
+    DemoResponse respond(HttpExchange exchange) throws InterruptedException {
         String path = exchange.getRequestURI().getPath();
-        Query query = Query.of(exchange.getRequestURI());
-        Page page = pages.get(path);
+        Map<String, List<String>> query =
+                new QueryStringDecoder(exchange.getRequestURI()).parameters();
+        Page page = pages.get(path.equals("/") ? "/index.html" : path);
         if (page != null) {
             return page.reply(exchange);
         }
         return switch (path) {
             case "/language" -> greeting(exchange);
-            case "/slow" -> slow(exchange, query);
+            case "/slow" -> slow(exchange, number(query, "ms", 1_000, 0, MAX_SLOW_MILLIS));
             case "/slow-stream" ->
                     new DemoResponse.Drip(
-                            query.number("lines", 10, 1, 1_000),
-                            Duration.ofMillis(query.number("ms", 200, 0, 5_000)));
+                            number(query, "lines", 10, 1, 1_000),
+                            Duration.ofMillis(number(query, "ms", 200, 0, 5_000)));
             case "/news" -> news(exchange);
             case "/publish" -> publish();
-            case "/fail" -> failure(query.number("status", 503, 400, 599));
+            case "/fail" -> failure(number(query, "status", 503, 400, 599), "no-store");
             case "/flaky" -> flaky(exchange);
-            case "/truncated" -> new DemoResponse.Truncated(new Noise(100_000));
-            case "/stats" -> stats(query);
-            default -> failure(404).with("Cache-Control", "public, max-age=5");
+            case "/truncated" -> new DemoResponse.Truncated(100_000);
+            case "/stats" -> stats(query.get("of"));
+            default -> failure(404, "public, max-age=5");
         };
+    }
+
+    /** Returns a parameter, limited to a range, or the fallback if it is not a number. */
+    private static int number(
+            Map<String, List<String>> query, String name, int fallback, int min, int max) {
+        String digits = query.getOrDefault(name, List.of("")).getFirst();
+        return digits.matches("\\d{1,9}")
+                ? Math.clamp(Integer.parseInt(digits), min, max)
+                : fallback;
     }
 
     private DemoResponse greeting(HttpExchange exchange) {
         String wanted = exchange.getRequestHeaders().getFirst("Accept-Language");
         String first = wanted == null || wanted.length() < 2 ? "en" : wanted.substring(0, 2);
         String language = GREETINGS.containsKey(first) ? first : "en";
-        String text = GREETINGS.getOrDefault(language, "");
-        return Page.of(PLAIN, "public, max-age=60", text)
+        return Page.text("public, max-age=60", GREETINGS.getOrDefault(language, ""))
                 .reply(exchange)
                 .with("Vary", "Accept-Language")
                 .with("Content-Language", language);
     }
 
-    private static DemoResponse slow(HttpExchange exchange, Query query) throws IOException {
-        int millis = query.number("ms", 1_000, 0, MAX_SLOW_MILLIS);
-        DemoResponse.delay(Duration.ofMillis(millis));
+    private static DemoResponse slow(HttpExchange exchange, int millis)
+            throws InterruptedException {
+        Thread.sleep(millis);
         String text = "this took the origin " + millis + " ms\n";
-        return Page.of(PLAIN, "public, max-age=60", text).reply(exchange);
+        return Page.text("public, max-age=60", text).reply(exchange);
     }
 
     /** Fresh for an hour, but outdated as soon as the next edition is published. */
     private DemoResponse news(HttpExchange exchange) {
-        return Page.of(PLAIN, "public, max-age=3600", "edition " + edition.get() + "\n")
+        return Page.text("public, max-age=3600", "edition " + edition.get() + "\n")
                 .reply(exchange)
                 .with("Cache-Tag", "news");
     }
 
     private DemoResponse publish() {
         String text = "edition " + edition.incrementAndGet() + " is out\n";
-        return DemoResponse.text(200, PLAIN, text).with("Cache-Control", "no-store");
+        return DemoResponse.text(200, DemoResponse.PLAIN, "no-store", text);
     }
 
-    private static DemoResponse.Reply failure(int status) {
-        return DemoResponse.text(
-                        status, PLAIN, "the demo origin returns " + status + " for this path\n")
-                .with("Cache-Control", "no-store");
+    private static DemoResponse failure(int status, String cacheControl) {
+        String text = "the demo origin returns " + status + " for this path\n";
+        return DemoResponse.text(status, DemoResponse.PLAIN, cacheControl, text);
     }
 
     /** Drops the connection of every other request, starting with the first. */
     private DemoResponse flaky(HttpExchange exchange) {
         return flakyRequests.getAndIncrement() % 2 == 0
                 ? new DemoResponse.Drop()
-                : Page.of(PLAIN, "public, max-age=5", "this time it worked\n").reply(exchange);
+                : Page.text("public, max-age=5", "this time it worked\n").reply(exchange);
     }
 
-    private DemoResponse stats(Query query) {
-        String json = query.value("of").map(counts::toJson).orElseGet(counts::toJson);
-        return DemoResponse.text(200, "application/json", json).with("Cache-Control", "no-store");
-    }
-
-    private static Page file(String name, String type, String cacheControl) throws IOException {
-        try (InputStream in = Site.class.getResourceAsStream("/demo/" + name)) {
-            if (in == null) {
-                throw new FileNotFoundException("missing resource: " + name);
-            }
-            return Page.of(type, cacheControl, in.readAllBytes());
-        }
+    private DemoResponse stats(@Nullable List<String> paths) {
+        Record stats = paths == null ? counts.all() : counts.of(paths.getFirst());
+        return DemoResponse.text(
+                200, "application/json", "no-store", AdminJson.write(stats) + "\n");
     }
 }

@@ -27,7 +27,6 @@ import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.ReferenceCountUtil;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramSocket;
@@ -89,9 +88,7 @@ final class Http3GetIT {
         Http3Response response = Http3Get.get(URI.create("https://127.0.0.1:" + port + "/a?b=c"));
         assertTrue(response.head().startsWith("HTTP/3 200\n"), response.head());
         assertTrue(response.head().contains("cache-status: test; hit\n"), response.head());
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        response.body().write(body, 0, response.body().lengthBytes());
-        assertEquals("requested /a?b=c", body.toString(UTF_8));
+        assertEquals("requested /a?b=c", new String(response.body(), UTF_8));
     }
 
     @Test

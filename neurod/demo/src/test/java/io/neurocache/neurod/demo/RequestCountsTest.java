@@ -1,8 +1,8 @@
 package io.neurocache.neurod.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
 import org.junit.jupiter.api.Test;
 
 final class RequestCountsTest {
@@ -16,13 +16,9 @@ final class RequestCountsTest {
         assertEquals(new RequestCounts.Count(2, 1), counts.of("/a"));
         assertEquals(new RequestCounts.Count(0, 0), counts.of("/c"));
         assertEquals(
-                """
-                {"total":3,"paths":{
-                  "/a":{"requests":2,"not_modified":1},
-                  "/b":{"requests":1,"not_modified":0}
-                }}
-                """,
-                counts.toJson());
+                "{\"total\":3,\"paths\":{\"/a\":{\"requests\":2,\"not_modified\":1},"
+                        + "\"/b\":{\"requests\":1,\"not_modified\":0}}}",
+                AdminJson.write(counts.all()));
     }
 
     @Test
@@ -32,12 +28,5 @@ final class RequestCountsTest {
         }
         assertEquals(1, counts.of("/0").requests());
         assertEquals(5, counts.of(RequestCounts.OTHER).requests());
-    }
-
-    @Test
-    void escapesPaths() {
-        counts.add("/\"\\\n", 200);
-        String name = "/\\\"\\\\\\u000a";
-        assertTrue(counts.toJson().contains("  \"" + name + "\":{\"requests\":1"), counts.toJson());
     }
 }
