@@ -30,7 +30,6 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.metrics.NodeMetrics;
-import io.neurocache.neurod.prediction.CompositeObserver;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
 import io.neurocache.neurod.training.EvictionTrainer;
@@ -134,8 +133,13 @@ final class Node implements AutoCloseable {
             accessLog = openAccessLog();
             accessLog.ifPresent(log -> open.add("access log", log::close));
 
-            RingObserver requests = new RingObserver();
-            EdgeObservers observers = observers(requests, events, accessLog);
+            RingObserver requests = new RingObserver(events.objects());
+            EdgeObservers observers =
+                    new EdgeObservers(
+                            requests,
+                            events.objects(),
+                            requests::responseStarted,
+                            accessLog.isPresent() ? accessLog.get() : ResponseListener.NONE);
             edge = openEdge(config, data, catalog, observers);
             open.add("edge", this::closeEdge);
 
@@ -192,7 +196,7 @@ final class Node implements AutoCloseable {
 
             events.start(edge, metrics::sample, prediction::status);
             open.add("metrics", metrics::close);
-            open.add("events", events::stop);
+            open.add("events", events.bus()::stop);
 
             publish(settings.origins(), certificates.own());
             open.moveTo(parts);
@@ -281,7 +285,7 @@ final class Node implements AutoCloseable {
         return DataDirectory.expendable(
                 "the event journal",
                 data.events(),
-                () -> NodeEvents.open(config, raft, eviction, data.events(), Clock.systemUTC()));
+                () -> new NodeEvents(config, raft, eviction, data.events(), Clock.systemUTC()));
     }
 
     private PredictionService startPrediction(DataDirectory data, RingObserver requests)
@@ -292,7 +296,12 @@ final class Node implements AutoCloseable {
                 data.record(),
                 () ->
                         new PredictionService(
-                                settings.prefetching(), storage, edge, requests, raft, events));
+                                settings.prefetching(),
+                                storage,
+                                edge,
+                                requests,
+                                raft,
+                                events.objects()));
     }
 
     private Optional<SampledRecorder> openWeek(DataDirectory data) throws StartException {
@@ -340,15 +349,6 @@ final class Node implements AutoCloseable {
         }
     }
 
-    private static EdgeObservers observers(
-            RingObserver requests, NodeEvents events, Optional<AccessLog> accessLog) {
-        return new EdgeObservers(
-                new CompositeObserver(requests, events.observer()),
-                events.evictionListener(),
-                requests::responseStarted,
-                accessLog.<ResponseListener>map(log -> log).orElse(ResponseListener.NONE));
-    }
-
     private void startRaft(ClusterListener listener, CacheListener cache) throws StartException {
         try {
             raft.start(listener, cache);
@@ -362,7 +362,7 @@ final class Node implements AutoCloseable {
     /** Shows the routes to operators, and this edge's address and key to its peers. */
     void publish(Origins origins, ServerCertificate certificate) {
         operators.replaceOrigins(origins);
-        events.routes(origins.routes());
+        events.projection().routes(origins.routes());
         membership.announce(
                 RaftSettings.edgeAddress(settings, edge.address().getPort()),
                 Set.of(certificate.fingerprint(), certificate.peerKey().fingerprint()));
@@ -393,7 +393,7 @@ final class Node implements AutoCloseable {
     /** Makes {@code /health} return 503 from now on. Everything else keeps working. */
     void announceStop() {
         operators.draining();
-        events.endReaders();
+        events.bus().endReaders();
         membership.announceShutdown();
     }
 

@@ -15,6 +15,7 @@ import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.OriginsFile;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -281,7 +282,8 @@ final class Reloader {
         node.raft.replaceSecurity(security);
         node.accessLog.ifPresent(AccessLog::reopen);
         node.metrics.health().reloaded(needsRestart(next));
-        node.events.reloaded(routes.all().size() + " routes, certificate and secret");
+        String changed = routes.all().size() + " routes, certificate and secret";
+        node.events.bus().publish(new EventBody.Reload(true, changed, ""));
         node.operators.reloads().succeeded(needsRestart(next));
         LOG.info(
                 "active configuration: {} routes{}, certificate valid until {}",
@@ -292,7 +294,7 @@ final class Reloader {
 
     private void failed(List<String> errors) {
         node.metrics.health().reloadFailed(errors.getFirst());
-        node.events.reloadFailed(errors.getFirst());
+        node.events.bus().publish(new EventBody.Reload(false, "", errors.getFirst()));
         node.operators.reloads().failed(errors);
     }
 

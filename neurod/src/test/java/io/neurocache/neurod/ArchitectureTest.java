@@ -91,6 +91,7 @@ class ArchitectureTest {
     private static final List<String> DAEMON =
             List.of(
                     "io.neurocache.neurod.json",
+                    "io.neurocache.neurod.http",
                     "io.neurocache.neurod.config",
                     "io.neurocache.neurod.cluster",
                     "io.neurocache.neurod.accesslog",

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.CacheEntry;
@@ -9,16 +7,15 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.raft.ByteString;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,42 +76,55 @@ final class CatalogApi {
 
     /** Finds the most requested objects. */
     void top(int limit, Consumer<Top> callback) {
-        new Search(limit, callback).next(ByteString.EMPTY);
+        PriorityQueue<CacheEntry> best = new PriorityQueue<>(LEAST_USED);
+        Consumer<CacheEntry> rank =
+                entry -> {
+                    best.add(entry);
+                    if (best.size() > limit) {
+                        best.poll();
+                    }
+                };
+        Consumer<Boolean> done =
+                isComplete -> {
+                    Stream<CacheEntry> sorted = best.stream().sorted(LEAST_USED.reversed());
+                    callback.accept(new Top(sorted.map(CatalogApi::entry).toList(), isComplete));
+                };
+        scan(List.of(ByteString.EMPTY), ByteString.EMPTY, 0, rank, done);
     }
 
-    /** Scans the catalog page by page and keeps the most requested entries. */
-    private final class Search {
-        private final int limit;
-        private final Consumer<Top> callback;
-        private final PriorityQueue<CacheEntry> best = new PriorityQueue<>(LEAST_USED);
-        private int scanned;
-
-        Search(int limit, Consumer<Top> callback) {
-            this.limit = limit;
-            this.callback = callback;
-        }
-
-        void next(ByteString after) {
-            cluster.listCacheEntries(ByteString.EMPTY, after, PAGE, this::page);
-        }
-
-        private void page(List<CacheEntry> entries) {
-            for (CacheEntry entry : entries) {
-                best.add(entry);
-                if (best.size() > limit) {
-                    best.poll();
-                }
-            }
-            scanned += entries.size();
-            boolean isEnd = entries.size() < PAGE;
-            if (isEnd || scanned >= MAX_SCANNED) {
-                List<CacheEntry> found = new ArrayList<>(best);
-                found.sort(LEAST_USED.reversed());
-                callback.accept(new Top(found.stream().map(CatalogApi::entry).toList(), isEnd));
-            } else {
-                next(entries.getLast().key());
-            }
-        }
+    /**
+     * Visits the entries of each prefix, page by page.
+     *
+     * @param after where to continue in the first prefix
+     * @param done gets whether all entries were visited
+     */
+    private void scan(
+            List<ByteString> prefixes,
+            ByteString after,
+            int scanned,
+            Consumer<CacheEntry> visitor,
+            Consumer<Boolean> done) {
+        cluster.listCacheEntries(
+                prefixes.getFirst(),
+                after,
+                PAGE,
+                entries -> {
+                    entries.forEach(visitor);
+                    int total = scanned + entries.size();
+                    boolean isEnd = entries.size() < PAGE;
+                    if (isEnd && prefixes.size() > 1) {
+                        scan(
+                                prefixes.subList(1, prefixes.size()),
+                                ByteString.EMPTY,
+                                total,
+                                visitor,
+                                done);
+                    } else if (isEnd || total >= MAX_SCANNED) {
+                        done.accept(isEnd);
+                    } else {
+                        scan(prefixes, entries.getLast().key(), total, visitor, done);
+                    }
+                });
     }
 
     /** Counts what a purge of keys would remove. */
@@ -134,7 +144,13 @@ final class CatalogApi {
 
     /** Counts what a purge of prefixes, at least one, would remove. */
     void countPrefixes(List<String> prefixes, Consumer<AdminReply.PurgeCount> callback) {
-        new PrefixCount(keys(prefixes), callback).next();
+        Count count = new Count();
+        scan(
+                keys(prefixes),
+                ByteString.EMPTY,
+                0,
+                count::add,
+                isComplete -> callback.accept(count.result(isComplete)));
     }
 
     /** Adds up the copies that edges hold. */
@@ -158,38 +174,6 @@ final class CatalogApi {
 
         AdminReply.PurgeCount result(boolean isComplete) {
             return new AdminReply.PurgeCount(objects, bytes, List.copyOf(edges), isComplete);
-        }
-    }
-
-    /** Scans the entries of each prefix page by page. */
-    private final class PrefixCount {
-        private final Iterator<ByteString> prefixes;
-        private final Consumer<AdminReply.PurgeCount> callback;
-        private final Count count = new Count();
-        private ByteString prefix = ByteString.EMPTY;
-        private int scanned;
-
-        PrefixCount(List<ByteString> prefixes, Consumer<AdminReply.PurgeCount> callback) {
-            this.prefixes = prefixes.iterator();
-            this.callback = callback;
-        }
-
-        void next() {
-            prefix = prefixes.next();
-            cluster.listCacheEntries(prefix, ByteString.EMPTY, PAGE, this::page);
-        }
-
-        private void page(List<CacheEntry> entries) {
-            boolean isEnd = entries.size() < PAGE;
-            entries.forEach(count::add);
-            scanned += entries.size();
-            if (isEnd && prefixes.hasNext()) {
-                next();
-            } else if (isEnd || scanned >= MAX_SCANNED) {
-                callback.accept(count.result(isEnd));
-            } else {
-                cluster.listCacheEntries(prefix, entries.getLast().key(), PAGE, this::page);
-            }
         }
     }
 
@@ -231,11 +215,11 @@ final class CatalogApi {
     }
 
     private static Entry entry(CacheEntry entry) {
-        ByteString key = entry.key();
+
         // The value comes from another member. This runs on Raft's event loop and must not fail.
         long expires = Math.min(entry.object().expires(), Long.MAX_VALUE / MILLIS_PER_SECOND);
         return new Entry(
-                UrlText.of(new String(key.backing(), key.offset(), key.length(), UTF_8)),
+                UrlText.of(entry.key().text()),
                 entry.object().size(),
                 entry.accessCount(),
                 expires * MILLIS_PER_SECOND,

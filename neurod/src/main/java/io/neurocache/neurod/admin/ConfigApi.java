@@ -2,7 +2,6 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.exchange.BodyAggregator;
 import io.neurocache.edge.exchange.Exchange;
@@ -11,6 +10,7 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -34,7 +34,7 @@ final class ConfigApi {
     private final ClusterConfig config;
     private final EdgeMembership members;
     private final OperatorHandler.ConfigCheck check;
-    private final Responses responses;
+
     private final Semaphore requests = new Semaphore(MAX_REQUESTS);
 
     /** Handles a request and may block. */
@@ -42,15 +42,10 @@ final class ConfigApi {
         void run() throws IOException, InterruptedException;
     }
 
-    ConfigApi(
-            ClusterConfig config,
-            EdgeMembership members,
-            OperatorHandler.ConfigCheck check,
-            Responses responses) {
+    ConfigApi(ClusterConfig config, EdgeMembership members, OperatorHandler.ConfigCheck check) {
         this.config = config;
         this.members = members;
         this.check = check;
-        this.responses = responses;
     }
 
     /** Sends the current version, or the one with a number. */
@@ -65,14 +60,19 @@ final class ConfigApi {
                                             .filter(each -> number.equals("" + each.number()))
                                             .findFirst();
                     if (found.isEmpty() || found.get().number() == 0) {
-                        text(
+                        Responses.text(
                                 exchange,
                                 404,
                                 number.isEmpty() ? "No file was applied." : "No such version.");
                     } else {
                         Version version = found.get();
                         Fields tag = Fields.of("ETag", "\"" + version.number() + "\"");
-                        send(exchange, 200, "application/yaml", version.text(), tag);
+                        Responses.send(
+                                exchange,
+                                200,
+                                "application/yaml",
+                                version.text().getBytes(UTF_8),
+                                tag);
                     }
                 });
     }
@@ -87,7 +87,7 @@ final class ConfigApi {
                                             new AdminReply.ConfigVersion(
                                                     each.number(), each.applied().toString()))
                                     .toList();
-                    json(exchange, new AdminReply.ConfigHistory(versions));
+                    Responses.json(exchange, 200, new AdminReply.ConfigHistory(versions));
                 });
     }
 
@@ -102,7 +102,7 @@ final class ConfigApi {
                 exchange,
                 ClusterConfig.MAX_BYTES,
                 file -> start(exchange, () -> apply(exchange, file, base, isDryRun)),
-                () -> responses.text(exchange, 413, "The file is larger than 512 KiB."));
+                () -> Responses.text(exchange, 413, "The file is larger than 512 KiB."));
     }
 
     private void apply(Exchange exchange, byte[] file, long base, boolean isDryRun)
@@ -112,31 +112,32 @@ final class ConfigApi {
             text = UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
             check.check(text);
         } catch (CharacterCodingException e) {
-            text(exchange, 400, "the file is not valid UTF-8");
+            Responses.text(exchange, 400, "the file is not valid UTF-8");
             return;
         } catch (ConfigException e) {
-            text(exchange, 400, String.join("\n", e.errors()));
+            Responses.text(exchange, 400, String.join("\n", e.errors()));
             return;
         }
         if (isDryRun) {
-            json(exchange, Map.of("version", base));
+            Responses.json(exchange, 200, Map.of("version", base));
             return;
         }
         Optional<Version> applied = config.apply(text, base);
         if (applied.isEmpty()) {
-            text(exchange, 412, "Another version has been applied since. Look at it first.");
+            Responses.text(
+                    exchange, 412, "Another version has been applied since. Look at it first.");
             return;
         }
         long number = applied.get().number();
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
         Map<Integer, String> problems = config.awaitNodes(number, members.members(), NODES_TIMEOUT);
         problems.forEach((node, problem) -> nodes.add(new AdminReply.ConfigOutcome(node, problem)));
-        json(exchange, new AdminReply.ConfigApplied(number, nodes));
+        Responses.json(exchange, 200, new AdminReply.ConfigApplied(number, nodes));
     }
 
     private void start(Exchange exchange, Handler handler) {
         if (!requests.tryAcquire()) {
-            responses.text(exchange, 503, "Too many requests at once.");
+            Responses.text(exchange, 503, "Too many requests at once.");
             return;
         }
         Thread.ofVirtual()
@@ -145,26 +146,13 @@ final class ConfigApi {
                     try {
                         handler.run();
                     } catch (IOException e) {
-                        text(exchange, 503, "The cluster does not respond: " + e.getMessage());
+                        Responses.text(
+                                exchange, 503, "The cluster does not respond: " + e.getMessage());
                     } catch (InterruptedException _) {
                         Thread.currentThread().interrupt();
                     } finally {
                         requests.release();
                     }
                 });
-    }
-
-    private void json(Exchange exchange, Object body) {
-        send(exchange, 200, Responses.JSON, AdminJson.write(body) + "\n", Fields.EMPTY);
-    }
-
-    private void text(Exchange exchange, int status, String message) {
-        send(exchange, status, "text/plain; charset=utf-8", message + "\n", Fields.EMPTY);
-    }
-
-    private void send(Exchange exchange, int status, String type, String body, Fields fields) {
-        exchange.eventLoop()
-                .execute(
-                        () -> responses.send(exchange, status, type, body.getBytes(UTF_8), fields));
     }
 }

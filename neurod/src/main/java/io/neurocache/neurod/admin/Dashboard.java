@@ -3,6 +3,9 @@ package io.neurocache.neurod.admin;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpDate;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the dashboard's static files from the class path. Assets have a content hash in their name
@@ -22,7 +26,6 @@ import java.util.regex.Pattern;
 final class Dashboard {
     static final String PATH = "/ui/";
 
-    private static final String ROOT = "/ui/";
     private static final String PAGE = "index.html";
     private static final String CHALLENGE = "Bearer realm=\"neurocache\"";
     private static final String SIGN_IN = "sign-in.html";
@@ -51,24 +54,19 @@ final class Dashboard {
                     "Referrer-Policy",
                     "no-referrer");
 
-    private final Responses responses;
-    private final Map<String, Optional<byte[]>> files = new ConcurrentHashMap<>();
-
-    Dashboard(Responses responses) {
-        this.responses = responses;
-    }
+    private final Map<String, byte[]> files = new ConcurrentHashMap<>();
 
     /** Responds to a GET or HEAD request for a path that starts with {@link #PATH}. */
     void page(Exchange exchange, String path) {
         String name = path.substring(PATH.length());
-        if (FILE.matcher(name).matches() && isFile(name)) {
+        if (FILE.matcher(name).matches() && name.contains(".") && file(name).isPresent()) {
             send(exchange, 200, name);
         } else if (name.startsWith("assets/")) {
-            responses.text(exchange, 404, "File not found.");
+            Responses.text(exchange, 404, "File not found.");
         } else if (file(PAGE).isPresent()) {
             send(exchange, 200, PAGE);
         } else {
-            responses.text(exchange, 404, "This build does not include the dashboard (-DskipWeb).");
+            Responses.text(exchange, 404, "This build does not include the dashboard (-DskipWeb).");
         }
     }
 
@@ -80,25 +78,25 @@ final class Dashboard {
     }
 
     /** Responds with the sign-in page. */
-    void signIn(Exchange exchange) {
+    void signIn(Exchange exchange) throws RequestException {
         if (file(SIGN_IN).isPresent()) {
             send(exchange, 401, SIGN_IN);
         } else {
             Fields challenge = Fields.of("WWW-Authenticate", CHALLENGE);
-            responses.text(exchange, 401, "The dashboard needs a token.", challenge);
+            throw new RequestException(401, "The dashboard needs a token.", challenge);
         }
-    }
-
-    private boolean isFile(String name) {
-        return name.contains(".") && file(name).isPresent();
     }
 
     private void send(Exchange exchange, int status, String name) {
         String extension = name.substring(name.lastIndexOf('.') + 1);
-        String encoding = encoding(exchange, name);
+        String encoding =
+                encoding(
+                        exchange.request().fields(),
+                        each -> file(name + "." + suffix(each)).isPresent());
         byte[] body = file(encoding.isEmpty() ? name : name + "." + suffix(encoding)).orElseThrow();
         Fields.Builder fields =
                 Fields.builder(8)
+                        .add("Date", HttpDate.format(System.currentTimeMillis()))
                         .add("Content-Type", TYPES.getOrDefault(extension, "text/plain"))
                         .add(
                                 "Cache-Control",
@@ -112,13 +110,7 @@ final class Dashboard {
         if (status == 401) {
             fields.add("WWW-Authenticate", CHALLENGE);
         }
-        responses.send(exchange, status, fields.addAll(SECURITY_FIELDS).build(), body);
-    }
-
-    private String encoding(Exchange exchange, String name) {
-        return encoding(
-                exchange.request().fields(),
-                encoding -> file(name + "." + suffix(encoding)).isPresent());
+        exchange.send(status, fields.addAll(SECURITY_FIELDS), body);
     }
 
     /** Returns the best encoding that the client accepts and the build contains, or "". */
@@ -140,20 +132,12 @@ final class Dashboard {
      * #FILE}.
      */
     private Optional<byte[]> file(String name) {
-        Optional<byte[]> known = files.get(name);
-        if (known != null) {
-            return known;
-        }
-        Optional<byte[]> read = read(name);
-        if (read.isPresent()) {
-            files.put(name, read);
-        }
-        return read;
+        return Optional.ofNullable(files.computeIfAbsent(name, Dashboard::read));
     }
 
-    private static Optional<byte[]> read(String name) {
-        try (InputStream in = Dashboard.class.getResourceAsStream(ROOT + name)) {
-            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+    private static byte @Nullable [] read(String name) {
+        try (InputStream in = Dashboard.class.getResourceAsStream(PATH + name)) {
+            return in == null ? null : in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read a dashboard file from the class path", e);
         }

@@ -42,11 +42,7 @@ record Diagnosis(
         /** An error. */
         FAILING,
         /** There was no request yet. */
-        UNKNOWN;
-
-        String text() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
+        UNKNOWN
     }
 
     /** What decides whether a response is stored. */
@@ -57,11 +53,7 @@ record Diagnosis(
         REQUEST,
         RESPONSE,
         /** The size of the cache and what else is in it. */
-        CACHE;
-
-        String text() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        CACHE
     }
 
     /**
@@ -84,27 +76,17 @@ record Diagnosis(
 
     /** Where a line belongs. */
     enum Target {
-        NOTHING(""),
+        NOTHING,
         /** The header of the origin's response. */
-        RESPONSE("response"),
+        RESPONSE,
         /** The route in origins.yaml. */
-        ROUTE("route"),
+        ROUTE,
         /** A list of routes in origins.yaml, before the present route. */
-        ROUTES("routes"),
+        ROUTES,
         /** The options of neurod. */
-        OPTIONS("options"),
+        OPTIONS,
         /** A shell. */
-        SHELL("shell");
-
-        private final String text;
-
-        Target(String text) {
-            this.text = text;
-        }
-
-        String text() {
-            return text;
-        }
+        SHELL
     }
 
     private static final String LIFETIME = "Cache-Control: public, max-age=60";
@@ -211,9 +193,9 @@ record Diagnosis(
                                         + " respond.";
         return new Diagnosis(
                 Verdict.CACHED,
-                lifetime.code(),
+                lifetime.code,
                 lifetime.decider(),
-                lifetime.field(),
+                lifetime.field,
                 "Served from cache",
                 state + " " + lifetime.text(freshness.freshnessLifetimeMillis()),
                 lifetime == Lifetime.ESTIMATED
@@ -242,7 +224,7 @@ record Diagnosis(
     private static Diagnosis error(StoredCopy copy) {
         return new Diagnosis(
                 Verdict.NOT_CACHED,
-                Lifetime.ERROR.code(),
+                Lifetime.ERROR.code,
                 Decider.ROUTE,
                 "",
                 "Error " + copy.status() + ", stored only briefly",
@@ -284,16 +266,8 @@ record Diagnosis(
             };
         }
 
-        String code() {
-            return code;
-        }
-
         Decider decider() {
             return this == ROUTE || this == ERROR ? Decider.ROUTE : Decider.RESPONSE;
-        }
-
-        String field() {
-            return field;
         }
 
         String text(long millis) {
@@ -347,6 +321,13 @@ record Diagnosis(
                         "Leave it as it is: the response also sets a cookie, which visitors would"
                                 + " share.")
                 : new Change(text, LIFETIME, Target.RESPONSE);
+    }
+
+    /** Returns a constant as the JSON and the text of an explanation have it. */
+    static String label(Enum<?> constant) {
+        return constant == Target.NOTHING
+                ? ""
+                : constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns a duration with its two largest units, such as "3 min 12 s". */

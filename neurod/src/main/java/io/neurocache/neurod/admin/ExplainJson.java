@@ -63,13 +63,16 @@ record ExplainJson(
         explanation.shown().forEach((name, text) -> fields.add(new Field(name, text)));
         return new ExplainJson(
                 report.key(),
-                diagnosis.verdict().text(),
+                Diagnosis.label(diagnosis.verdict()),
                 diagnosis.code(),
                 diagnosis.title(),
                 diagnosis.text(),
                 new Change(
-                        change.text(), change.line(), change.target().text(), explanation.place()),
-                new DecidedBy(diagnosis.field(), value, diagnosis.decider().text()),
+                        change.text(),
+                        change.line(),
+                        Diagnosis.label(change.target()),
+                        explanation.place()),
+                new DecidedBy(diagnosis.field(), value, Diagnosis.label(diagnosis.decider())),
                 report.site() == null ? "" : report.site().hosts().getFirst(),
                 route(explanation),
                 origin(report),

@@ -100,7 +100,7 @@ final class ExplainText {
         Diagnosis diagnosis = explanation.diagnosis();
         String value = diagnosis.value(explanation.shown());
         if (diagnosis.field().isEmpty()) {
-            return "the " + diagnosis.decider().text();
+            return "the " + Diagnosis.label(diagnosis.decider());
         }
         boolean isOfRequest = diagnosis.decider() == Diagnosis.Decider.REQUEST;
         return diagnosis.field()

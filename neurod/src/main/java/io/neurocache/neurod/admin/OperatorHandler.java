@@ -15,11 +15,12 @@ import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Problem;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.raft.HardState;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -47,10 +48,10 @@ public final class OperatorHandler implements ExchangeHandler {
     private final ClusterAccess cluster;
     private final EdgeMembership edgeMembership;
     private final NodeEvents events;
-    private final Responses responses;
+
     private final AdminApi admin;
-    private final ReloadApi reloads;
-    private final Dashboard dashboard;
+
+    private final Dashboard dashboard = new Dashboard();
     private volatile boolean isDraining;
     private volatile Supplier<String> obstacle = () -> STARTING;
 
@@ -94,11 +95,12 @@ public final class OperatorHandler implements ExchangeHandler {
         this.cluster = parts.raft();
         this.edgeMembership = edgeMembership;
         this.events = parts.events();
-        this.responses = new Responses(Clock.systemUTC());
-        ConfigApi configApi = new ConfigApi(config, edgeMembership, configCheck, responses);
-        this.reloads = new ReloadApi(responses);
-        this.admin = new AdminApi(parts, responses, edgeMembership, configApi, reloads, data);
-        this.dashboard = new Dashboard(responses);
+        this.admin =
+                new AdminApi(
+                        parts,
+                        edgeMembership,
+                        new ConfigApi(config, edgeMembership, configCheck),
+                        data);
     }
 
     /**
@@ -113,12 +115,12 @@ public final class OperatorHandler implements ExchangeHandler {
     /** Marks the node as shutting down, so that load balancers stop using it. */
     public void draining() {
         isDraining = true;
-        reloads.stop();
+        admin.reloads.stop();
     }
 
     /** Returns the requests of operators to reload the configuration. */
     public ReloadApi reloads() {
-        return reloads;
+        return admin.reloads;
     }
 
     /** Replaces the routes that {@code /admin/origins} and {@code /admin/explain} return. */
@@ -131,53 +133,45 @@ public final class OperatorHandler implements ExchangeHandler {
         RequestHead request = exchange.request();
         int query = request.target().indexOf('?');
         String path = query < 0 ? request.target() : request.target().substring(0, query);
-        if (path.startsWith("/admin/")) {
-            admin.handle(exchange, path);
-        } else if (!request.isRead()) {
-            responses.text(exchange, 405, "Use GET.", Fields.of("Allow", "GET, HEAD"));
-        } else {
-            read(exchange, path);
+        try {
+            if (path.startsWith("/admin/")) {
+                admin.handle(exchange, path);
+            } else {
+                read(exchange, path);
+            }
+        } catch (RequestException e) {
+            e.send(exchange);
         }
     }
 
-    private void read(Exchange exchange, String path) {
+    private void read(Exchange exchange, String path) throws RequestException {
+        AdminApi.requireRead(exchange);
         switch (path) {
-            case "/" -> redirect(exchange, "/ui/");
-            case "/ui" -> redirect(exchange, "/ui/");
+            case "/", "/ui" -> redirect(exchange, "/ui/");
             case "/health", "/health/ready" -> health(exchange);
-            case "/health/live" -> responses.json(exchange, 200, Map.of("live", true));
-            case "/metrics.json" -> metricsJson(exchange);
-            case "/metrics" -> metricsText(exchange);
-            case "/metrics/history" -> {
-                if (mayRead(exchange)) {
-                    history(exchange);
-                }
-            }
-            case "/wire" -> {
-                if (mayRead(exchange)) {
-                    events.stream(exchange);
-                }
-            }
-            case "/wire/history" -> {
-                if (mayRead(exchange)) {
-                    events.history(exchange);
-                }
-            }
-            default -> {
-                if (path.startsWith(Dashboard.PATH)) {
-                    ui(exchange, path);
-                } else {
-                    responses.text(exchange, 404, "Page not found.");
-                }
-            }
+            case "/health/live" -> Responses.json(exchange, 200, Map.of("live", true));
+            case "/metrics.json" ->
+                    admin.read(
+                            exchange, _ -> Responses.ok(exchange, Responses.JSON, metrics.json()));
+            case "/metrics" ->
+                    admin.read(
+                            exchange,
+                            _ -> Responses.ok(exchange, PROMETHEUS, metrics.prometheus()));
+            case "/metrics/history" -> admin.read(exchange, query -> history(exchange, query));
+            case "/wire" -> admin.read(exchange, _ -> events.bus().stream(exchange));
+            case "/wire/history" -> admin.read(exchange, _ -> events.bus().history(exchange));
+            default -> ui(exchange, path);
         }
     }
 
-    private void redirect(Exchange exchange, String to) {
-        responses.empty(exchange, 302, Fields.of("Location", to));
+    private static void redirect(Exchange exchange, String to) {
+        Responses.empty(exchange, 302, Fields.of("Location", to));
     }
 
-    private void ui(Exchange exchange, String path) {
+    private void ui(Exchange exchange, String path) throws RequestException {
+        if (!path.startsWith(Dashboard.PATH)) {
+            throw new RequestException(404, "Page not found.", Fields.EMPTY);
+        }
         RequestHead request = exchange.request();
         String authority = request.authority();
         AccessControl.Denial denial =
@@ -194,47 +188,30 @@ public final class OperatorHandler implements ExchangeHandler {
             String host = DashboardHosts.PREFIX + "localhost";
             redirect(exchange, "http://" + host + port + request.target());
         } else {
-            responses.text(exchange, denial.status(), denial.message(), denial.fields());
+            throw new RequestException(denial.status(), denial.message(), denial.fields());
         }
     }
 
-    private void metricsJson(Exchange exchange) {
-        if (mayRead(exchange)) {
-            byte[] body = metrics.json();
-            responses.send(exchange, 200, Responses.JSON, body, Fields.EMPTY);
-        }
-    }
-
-    private void metricsText(Exchange exchange) {
-        if (mayRead(exchange)) {
-            byte[] body = metrics.prometheus().getBytes(StandardCharsets.UTF_8);
-            responses.send(exchange, 200, PROMETHEUS, body, Fields.EMPTY);
-        }
-    }
-
-    private void history(Exchange exchange) {
-        try {
-            long now = System.currentTimeMillis();
-            byte[] body = metrics.history().json(exchange.request().target(), now);
-            responses.send(exchange, 200, Responses.JSON, body, Fields.EMPTY);
-        } catch (IllegalArgumentException e) {
-            responses.text(exchange, 400, String.valueOf(e.getMessage()), Fields.EMPTY);
-        }
+    private void history(Exchange exchange, Query query) throws RequestException {
+        Responses.ok(
+                exchange,
+                Responses.JSON,
+                metrics.history().json(query, System.currentTimeMillis()));
     }
 
     private void health(Exchange exchange) {
         String reason = obstacle.get();
         if (isDraining) {
-            responses.json(exchange, 503, DRAINING);
+            Responses.json(exchange, 503, DRAINING);
         } else if (!reason.isEmpty()) {
-            responses.json(
+            Responses.json(
                     exchange,
                     503,
                     report(reason.equals(STARTING) ? "starting" : "unavailable", reason, exchange));
         } else if (edgeMembership.isDrained()) {
-            responses.json(exchange, 503, DRAINED);
+            Responses.json(exchange, 503, DRAINED);
         } else {
-            responses.json(exchange, 200, serving(exchange));
+            Responses.json(exchange, 200, serving(exchange));
         }
     }
 
@@ -268,9 +245,5 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private boolean isReader(Exchange exchange) {
         return accessControl.check(Scope.READ, exchange.request(), exchange::isFromOwnUser) == null;
-    }
-
-    private boolean mayRead(Exchange exchange) {
-        return responses.isAllowed(accessControl, Scope.READ, exchange);
     }
 }

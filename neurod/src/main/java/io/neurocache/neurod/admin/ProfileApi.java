@@ -1,7 +1,7 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.http.Fields;
+import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -37,19 +37,14 @@ final class ProfileApi {
                     "jdk.CPULoad",
                     "jdk.ThreadCPULoad");
 
-    private final Responses responses;
     private final AtomicBoolean isRecording = new AtomicBoolean();
-
-    ProfileApi(Responses responses) {
-        this.responses = responses;
-    }
 
     /** Responds after this many seconds. */
     void profile(Exchange exchange, int seconds) {
         if (!FlightRecorder.isAvailable()) {
-            responses.text(exchange, 501, "This JVM has no flight recorder.");
+            Responses.text(exchange, 501, "This JVM has no flight recorder.");
         } else if (isRecording.getAndSet(true)) {
-            responses.text(exchange, 503, "Another profile is being recorded.");
+            Responses.text(exchange, 503, "Another profile is being recorded.");
         } else {
             Thread.ofVirtual().name("profile").start(() -> respond(exchange, seconds));
         }
@@ -57,12 +52,9 @@ final class ProfileApi {
 
     private void respond(Exchange exchange, int seconds) {
         try {
-            byte[] file = record(Duration.ofSeconds(seconds));
-            exchange.eventLoop()
-                    .execute(() -> responses.send(exchange, 200, TYPE, file, Fields.EMPTY));
+            Responses.ok(exchange, TYPE, record(Duration.ofSeconds(seconds)));
         } catch (IOException | RuntimeException e) {
-            String message = "The flight recorder failed: " + e.getMessage();
-            exchange.eventLoop().execute(() -> responses.text(exchange, 500, message));
+            Responses.text(exchange, 500, "The flight recorder failed: " + e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.neurod.http.Responses;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +15,6 @@ public final class ReloadApi {
             "The new configuration is active, except for its listeners: restart neurod to use"
                     + " them.";
 
-    private final Responses responses;
-
     /** Requests that the next reload serves. */
     private List<Exchange> waiting = new ArrayList<>();
 
@@ -25,15 +24,13 @@ public final class ReloadApi {
     private boolean isStopping;
     private Runnable onRequest = () -> {};
 
-    ReloadApi(Responses responses) {
-        this.responses = responses;
-    }
+    ReloadApi() {}
 
     /** Responds to a client once the configuration has been reloaded. */
     synchronized void request(Exchange exchange) {
         if (isStopping || waiting.size() == MAX_REQUESTS) {
             String message = isStopping ? "The node is stopping." : "Too many requests at once.";
-            responses.text(exchange, 503, message);
+            Responses.text(exchange, 503, message);
         } else {
             waiting.add(exchange);
             onRequest.run();
@@ -72,14 +69,13 @@ public final class ReloadApi {
     /** Responds to all clients, because there are no more reloads. */
     synchronized void stop() {
         isStopping = true;
-        served = waiting;
-        waiting = new ArrayList<>();
+        take();
         respond(503, "The node is stopping.");
     }
 
     private synchronized void respond(int status, String message) {
         for (Exchange exchange : served) {
-            exchange.eventLoop().execute(() -> responses.text(exchange, status, message));
+            Responses.text(exchange, status, message);
         }
         served = List.of();
     }

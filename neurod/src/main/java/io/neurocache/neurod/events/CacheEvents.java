@@ -95,8 +95,8 @@ final class CacheEvents {
         this.metrics = metrics;
         this.prediction = prediction;
         this.eviction = eviction;
-        this.hits = new Summary("hit", Outcome.HITS, keys.hits, edge::addHits);
-        this.misses = new Summary("miss", Outcome.MISSES, keys.misses, (_, _) -> {});
+        this.hits = new Summary(EventBody.Hits::new, Outcome.HITS, keys.hits, edge::addHits);
+        this.misses = new Summary(EventBody.Misses::new, Outcome.MISSES, keys.misses, (_, _) -> {});
         this.publisher = publisher;
     }
 
@@ -107,9 +107,13 @@ final class CacheEvents {
         misses.publish(total);
     }
 
+    private interface SummaryType {
+        EventBody create(long count, long bytes, List<KeyCount> top, double p99Millis);
+    }
+
     /** Summarizes the requests with some outcomes, and remembers how many were published. */
     private final class Summary {
-        private final String type;
+        private final SummaryType type;
         private final List<Outcome> outcomes;
         private final TopKeys keys;
         private final ObjIntConsumer<String> keyCounts;
@@ -118,7 +122,7 @@ final class CacheEvents {
         private Histogram times = new Histogram();
 
         Summary(
-                String type,
+                SummaryType type,
                 List<Outcome> outcomes,
                 TopKeys keys,
                 ObjIntConsumer<String> keyCounts) {
@@ -133,29 +137,18 @@ final class CacheEvents {
             long count = total.requests(outcomes) - requests;
             if (count > 0) {
                 Histogram now = edge.traffic().firstBytes(outcomes);
-                publishSummary(
-                        type,
-                        count,
-                        total.bytes(outcomes) - bytes,
-                        top,
-                        now.since(times).quantileMillis(P99));
+                double p99 = now.since(times).quantileMillis(P99);
+                List<KeyCount> shown =
+                        top.stream()
+                                .map(each ->
+                                        new KeyCount(ObjectEvents.shown(each.key()), each.count()))
+                                .toList();
+                publisher.accept(type.create(count, total.bytes(outcomes) - bytes, shown, p99));
                 requests += count;
                 bytes = total.bytes(outcomes);
                 times = now;
             }
         }
-    }
-
-    private void publishSummary(
-            String type, long count, long bytes, List<KeyCount> top, double p99) {
-        List<KeyCount> keys =
-                top.stream()
-                        .map(each -> new KeyCount(ObjectEvents.shown(each.key()), each.count()))
-                        .toList();
-        publisher.accept(
-                type.equals("hit")
-                        ? new EventBody.Hits(count, bytes, keys, p99)
-                        : new EventBody.Misses(count, bytes, keys, p99));
     }
 
     /** Publishes the parts of the state that have changed; called once a second. */

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 /**
  * The state of the cluster, built from events, as this node sees it.
  *
- * <p>Confined to the event bus thread, except for {@link #members} and {@link #routes}, which may
- * be set from any thread.
+ * <p>Confined to the event bus thread, except for {@link #members}, {@link #routes} and {@link
+ * #annotations}.
  */
-final class ClusterProjection implements StateProjection {
+public final class ClusterProjection implements StateProjection {
 
     private final int self;
     private final String version;
@@ -45,7 +45,7 @@ final class ClusterProjection implements StateProjection {
     }
 
     /** Sets the active routes. */
-    void routes(Routes newRoutes) {
+    public void routes(Routes newRoutes) {
         routes = newRoutes;
     }
 
@@ -55,12 +55,12 @@ final class ClusterProjection implements StateProjection {
     }
 
     /** Returns the notes of operators. */
-    Annotations annotations() {
+    public Annotations annotations() {
         return annotations;
     }
 
     /** Returns the members that this node cannot reach. */
-    List<Integer> unreachable() {
+    public List<Integer> unreachable() {
         return members.stream()
                 .map(Reply.Member::id)
                 .filter(id -> id != self && Boolean.FALSE.equals(view(id).isUp()))
@@ -68,7 +68,7 @@ final class ClusterProjection implements StateProjection {
     }
 
     /** Returns the last metrics of the other members. */
-    Map<Integer, ObjectNode> statsOfOthers() {
+    public Map<Integer, ObjectNode> statsOfOthers() {
         Map<Integer, ObjectNode> stats = new TreeMap<>();
         for (Reply.Member member : members) {
             ObjectNode last = view(member.id()).stats();

@@ -1,24 +1,17 @@
 package io.neurocache.neurod.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.Exchange;
-import io.neurocache.edge.insight.CacheObserver;
-import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.neurod.events.journal.Event;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.neurod.events.journal.JournalLimits;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.prediction.PredictionListener;
 import io.neurocache.neurod.prediction.PredictionStatus;
-import io.neurocache.predict.prefetch.PrefetchCache;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Message;
@@ -26,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -34,11 +26,11 @@ import java.util.function.Supplier;
  * This node's event bus with everything that publishes on it.
  *
  * <p>Opened before Raft and the edge, which publish events from the beginning, and {@linkplain
- * #start started} once they run. Earlier events wait in the queue. {@link #stop} must precede the
- * end of the edge, whose state the events describe. Safe from any thread; {@link #start}, {@link
- * #stop} and {@link #close} belong to the main thread.
+ * #start started} once they run. Earlier events wait in the queue. {@link EventBus#stop} must
+ * precede the end of the edge, whose state the events describe. Safe from any thread; {@link
+ * #start} and {@link #close} belong to the main thread.
  */
-public final class NodeEvents implements PredictionListener, AutoCloseable {
+public final class NodeEvents implements AutoCloseable {
     private static final long SUMMARY_NANOS = 250_000_000L;
     private static final long STATE_NANOS = 1_000_000_000L;
 
@@ -49,12 +41,16 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
     private final ObjectEvents objects;
     private final PeerEventSync peerEventSync;
     private final EvictionManager eviction;
-    private final TopKeys hits = new TopKeys();
-    private final TopKeys misses = new TopKeys();
+
     private final ClusterAccess cluster;
     private volatile boolean isStarted;
 
-    private NodeEvents(
+    /**
+     * Opens the event journal in a directory.
+     *
+     * @param cluster carries messages to other nodes
+     */
+    public NodeEvents(
             ClusterServerConfig config,
             ClusterAccess cluster,
             EvictionManager eviction,
@@ -66,31 +62,19 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         this.cluster = cluster;
         this.eviction = eviction;
         this.projection = new ClusterProjection(self, version);
-        this.eventBus = EventBus.open(directory, JournalLimits.DEFAULT, self, projection, clock);
+        this.eventBus =
+                new EventBus(
+                        directory,
+                        JournalLimits.DEFAULT,
+                        self,
+                        projection,
+                        clock,
+                        System::nanoTime);
         this.raft = new RaftEvents(self, cluster::electionTimeout, eventBus::publish);
         this.objects = new ObjectEvents(eviction.label(), eventBus::publish);
         this.peerEventSync =
                 new PeerEventSync(
                         self, version, projection::members, projection::view, new PeerHost());
-    }
-
-    /**
-     * Opens the event journal.
-     *
-     * @param config the configuration of this node's Raft server
-     * @param cluster carries messages to other nodes
-     * @param eviction the eviction policy of the cache
-     * @param directory the journal's directory
-     * @throws IOException if the journal cannot be opened
-     */
-    public static NodeEvents open(
-            ClusterServerConfig config,
-            ClusterAccess cluster,
-            EvictionManager eviction,
-            Path directory,
-            Clock clock)
-            throws IOException {
-        return new NodeEvents(config, cluster, eviction, directory, clock);
     }
 
     /** Connects the peer synchronization to Raft's connections and the event bus. */
@@ -162,31 +146,19 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         }
     }
 
-    // ---- Called by the edge and prediction.
+    /** Returns the bus, to publish other events and to serve readers. */
+    public EventBus bus() {
+        return eventBus;
+    }
 
-    /** Returns the observer for stored objects. */
-    public CacheObserver observer() {
+    /** Returns the state of the cluster after the events so far. */
+    public ClusterProjection projection() {
+        return projection;
+    }
+
+    /** Returns what observes the cache and prediction. */
+    public ObjectEvents objects() {
         return objects;
-    }
-
-    /** Returns the listener for evicted objects. */
-    public EvictionListener evictionListener() {
-        return objects;
-    }
-
-    @Override
-    public void answered(String key, boolean isHit) {
-        (isHit ? hits : misses).add(key);
-    }
-
-    @Override
-    public void prefetchStarted(String key, float odds) {
-        objects.prefetchStarted(key, odds);
-    }
-
-    @Override
-    public void ended(String key, PrefetchCache.End end) {
-        objects.ended(key, end);
     }
 
     /**
@@ -200,52 +172,17 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         }
     }
 
-    /** Sets the active routes. */
-    public void routes(Routes newRoutes) {
-        projection.routes(newRoutes);
-    }
-
-    /** Publishes a successful reload. */
-    public void reloaded(String changed) {
-        eventBus.publish(new EventBody.Reload(true, changed, ""));
-    }
-
-    /** Publishes a failed reload. */
-    public void reloadFailed(String error) {
-        eventBus.publish(new EventBody.Reload(false, "", error));
-    }
-
-    /** Publishes the start, a change or the end of a problem. */
-    public void alert(EventBody.Alert alert) {
-        eventBus.publish(alert);
-    }
-
     /**
      * Publishes a note of an operator, of at most {@link Annotations#MAX_CHARS}.
      *
      * @return false if there are too many
      */
     public boolean annotate(String text, long nowMillis) {
-        if (annotations().isFull(nowMillis)) {
+        if (projection.annotations().isFull(nowMillis)) {
             return false;
         }
         eventBus.publish(new EventBody.Annotation(text));
         return true;
-    }
-
-    /** Returns the notes of operators, from all nodes. */
-    public Annotations annotations() {
-        return projection.annotations();
-    }
-
-    /** Returns the members that this node cannot reach. On the event bus thread only. */
-    public List<Integer> unreachable() {
-        return projection.unreachable();
-    }
-
-    /** Returns the last metrics of the other members. On the event bus thread only. */
-    public Map<Integer, ObjectNode> statsOfOthers() {
-        return projection.statsOfOthers();
     }
 
     // ---- Lifecycle.
@@ -260,12 +197,7 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
         isStarted = true;
         CacheEvents cache =
                 new CacheEvents(
-                        edge,
-                        metrics,
-                        prediction,
-                        eviction,
-                        new CacheEvents.Keys(hits, misses),
-                        eventBus::publish);
+                        edge, metrics, prediction, eviction, objects.keys, eventBus::publish);
         eventBus.start(new Ticker(cache)::tick, peerEventSync::eventsLost);
     }
 
@@ -291,31 +223,6 @@ public final class NodeEvents implements PredictionListener, AutoCloseable {
                 cache.publishState();
             }
         }
-    }
-
-    /** Responds to {@code GET /wire}; called on the exchange's event loop. */
-    public void stream(Exchange exchange) {
-        eventBus.stream(exchange);
-    }
-
-    /** Responds to {@code GET /wire/history}; called on the exchange's event loop. */
-    public void history(Exchange exchange) {
-        eventBus.history(exchange);
-    }
-
-    /** Returns the status of the event bus. */
-    public EventBusStatus status() {
-        return new EventBusStatus(eventBus.readers(), eventBus.dropped());
-    }
-
-    /** Ends all streams because the node is about to stop. */
-    public void endReaders() {
-        eventBus.endReaders();
-    }
-
-    /** Stops the event bus. Later events are dropped. */
-    public void stop() {
-        eventBus.stop();
     }
 
     /** Stops the event bus and closes the journal. */

@@ -6,19 +6,22 @@ import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.neurod.events.journal.EventBody;
+import io.neurocache.neurod.prediction.PredictionListener;
 import io.neurocache.predict.prefetch.PrefetchCache;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Publishes events about single objects, limited to a number of each kind per second. */
-final class ObjectEvents implements CacheObserver, EvictionListener {
+public final class ObjectEvents implements CacheObserver, EvictionListener, PredictionListener {
     private static final int PER_SECOND = 50;
     private static final int MAX_NAMES = 4;
     private static final int MAX_KEY_CHARS = 256;
     private static final int MAX_PREFETCHES_BYTES = 1 << 20;
     private static final double MICROS_PER_MILLI = 1_000;
     private static final double NANOS_PER_MILLI = 1e6;
+
+    final CacheEvents.Keys keys = new CacheEvents.Keys(new TopKeys(), new TopKeys());
 
     private final Consumer<EventBody> publisher;
     private final String policy;
@@ -73,11 +76,14 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
         publisher.accept(new EventBody.Evict(shown(key), bytes, policy, represented));
     }
 
-    /**
-     * Called when a prefetch starts. The odds are NaN for the refresh of an object that is about to
-     * become stale.
-     */
-    void prefetchStarted(String key, float odds) {
+    @Override
+    public void answered(String key, boolean isHit) {
+        (isHit ? keys.hits() : keys.misses()).add(key);
+    }
+
+    /** The odds are NaN for the refresh of an object that is about to become stale. */
+    @Override
+    public void prefetchStarted(String key, float odds) {
         long now = System.nanoTime();
         synchronized (startNanos) {
             startNanos.put(key, now, 2 * Long.BYTES);
@@ -89,8 +95,8 @@ final class ObjectEvents implements CacheObserver, EvictionListener {
         }
     }
 
-    /** Called when the outcome of a prefetch is known. */
-    void ended(String key, PrefetchCache.End end) {
+    @Override
+    public void ended(String key, PrefetchCache.End end) {
         long now = System.nanoTime();
         Long started;
         synchronized (startNanos) {

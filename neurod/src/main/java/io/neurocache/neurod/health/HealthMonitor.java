@@ -57,7 +57,7 @@ public final class HealthMonitor {
     }
 
     private void publish(Problem problem, Change change) {
-        events.alert(problem.alert(change.name().toLowerCase(Locale.ROOT)));
+        events.bus().publish(problem.alert(change.name().toLowerCase(Locale.ROOT)));
     }
 
     /** Runs all checks. To be called every second, on the event bus thread. */
@@ -65,7 +65,7 @@ public final class HealthMonitor {
         List<Finding> findings = new ArrayList<>();
         Set<String> ended = new HashSet<>();
         traffic.run(findings, ended);
-        var absent = new ClusterCheck.Absent(events.unreachable(), raft.rejections());
+        var absent = new ClusterCheck.Absent(events.projection().unreachable(), raft.rejections());
         members.run(findings, raft.status(), absent, nowNanos);
         node.run(findings);
         String error = reload.error();

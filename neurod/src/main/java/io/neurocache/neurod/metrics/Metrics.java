@@ -411,11 +411,11 @@ final class Metrics {
         wire.gauge(
                 "readers",
                 "Clients that read the event stream.",
-                s -> s.parts.events().status().readers());
+                s -> s.parts.events().bus().readers());
         wire.counter(
                 "dropped",
                 "Events dropped because the queue or the disk was full.",
-                s -> s.parts.events().status().dropped());
+                s -> s.parts.events().bus().dropped());
     }
 
     private void process(Section process, Section clients) {

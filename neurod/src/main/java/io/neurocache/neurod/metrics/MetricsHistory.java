@@ -8,6 +8,8 @@ import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.Annotations;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,8 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -262,28 +262,15 @@ public final class MetricsHistory {
     /**
      * Returns the period that a request names as JSON: {@code from} and {@code to} in milliseconds
      * since 1970, by default the last 15 minutes, and {@code step} in seconds.
-     *
-     * @throws IllegalArgumentException if a parameter is not valid; the message says why
      */
-    public byte[] json(String target, long nowMillis) {
-        long to = parameter(target, "to", nowMillis);
-        long from = parameter(target, "from", to - DEFAULT_MILLIS);
-        long step = parameter(target, "step", 0);
+    public byte[] json(Query query, long nowMillis) throws RequestException {
+        long to = query.number("to", nowMillis);
+        long from = query.number("from", Math.max(0, to - DEFAULT_MILLIS));
+        long step = query.number("step", 0);
         if (step != 0 && !HistoryRows.isStep(step)) {
-            throw new IllegalArgumentException("\"step\" must be 1, 10 or 60.");
+            throw new RequestException("step must be 1, 10 or 60.");
         }
         return json(from, to, nowMillis, (int) step);
-    }
-
-    private static long parameter(String target, String name, long defaultValue) {
-        Matcher value = Pattern.compile("[?&]" + name + "=([^&]*)").matcher(target);
-        if (!value.find()) {
-            return defaultValue;
-        }
-        if (!value.group(1).matches("\\d{1,15}")) {
-            throw new IllegalArgumentException("\"" + name + "\" must be a whole number.");
-        }
-        return Long.parseLong(value.group(1));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.metrics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Cluster;
@@ -56,7 +58,9 @@ public final class NodeMetrics implements AutoCloseable {
                         parts.edge, parts.raft, parts.events, members, node, Clock.systemUTC());
         this.history =
                 new MetricsHistory(
-                        historyFile, parts.raft.status().node(), parts.events.annotations());
+                        historyFile,
+                        parts.raft.status().node(),
+                        parts.events.projection().annotations());
     }
 
     public Parts parts() {
@@ -94,7 +98,7 @@ public final class NodeMetrics implements AutoCloseable {
                 sample.raft.node(),
                 MetricsHistory.columns(sample.total),
                 sample.byOrigin(origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
-                parts.events.statsOfOthers(),
+                parts.events.projection().statsOfOthers(),
                 System.currentTimeMillis());
         return json(sample);
     }
@@ -121,7 +125,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Returns the text of /metrics. */
-    public String prometheus() {
+    public byte[] prometheus() {
         Sample sample = new Sample(this, parts);
         Exposition text = new Exposition();
         for (Metric metric : Metrics.ALL) {
@@ -129,7 +133,7 @@ public final class NodeMetrics implements AutoCloseable {
                 text.add(metric, read(metric, sample));
             }
         }
-        return text.toString();
+        return text.toString().getBytes(UTF_8);
     }
 
     private static @Nullable Object read(Metric metric, Sample sample) {

@@ -21,6 +21,13 @@ public final class RingObserver implements CacheObserver {
     private final EventRing ring = new EventRing(EVENTS);
     private final long salt = new SecureRandom().nextLong();
 
+    private final CacheObserver next;
+
+    /** Creates an observer that also passes stored objects on to another one. */
+    public RingObserver(CacheObserver next) {
+        this.next = next;
+    }
+
     /** Returns the buffer, which drops events while it is full. */
     EventRing ring() {
         return ring;
@@ -66,6 +73,7 @@ public final class RingObserver implements CacheObserver {
         if (how.peer() != FillInfo.CLIENT) {
             ring.stored(key, id, how.bytes());
         }
+        next.stored(key, id, how);
     }
 
     @Override

@@ -3,7 +3,7 @@
  * bus.
  *
  * <pre>{@code
- * RingObserver requests = new RingObserver();
+ * RingObserver requests = new RingObserver(CacheObserver.NONE);
  * var observers = new EdgeObservers(requests, evictions, requests::responseStarted, log);
  * Edge edge = Edge.open(..., observers);
  * PredictionService prediction =

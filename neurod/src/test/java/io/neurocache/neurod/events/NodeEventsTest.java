@@ -84,7 +84,7 @@ class NodeEventsTest {
         Path journal = folder.resolve("events");
         try (Edge edge = TestEdge.open(folder, eviction);
                 NodeEvents events =
-                        NodeEvents.open(
+                        new NodeEvents(
                                 config(),
                                 new FakeClusterAccess(),
                                 eviction,
@@ -98,8 +98,9 @@ class NodeEventsTest {
                     edge,
                     () -> "{\"kv\":{},\"process\":{}}".getBytes(UTF_8),
                     () -> TestEdge.prediction(true));
-            events.reloaded("2 routes");
-            events.reloadFailed("origins.yaml:1:28: unknown key \"orign\"\r\n<b>");
+            events.bus().publish(new EventBody.Reload(true, "2 routes", ""));
+            String error = "origins.yaml:1:28: unknown key \"orign\"\r\n<b>";
+            events.bus().publish(new EventBody.Reload(false, "", error));
             Problem problem =
                     new Problem(
                             "origin-failing:http://a",
@@ -109,7 +110,7 @@ class NodeEventsTest {
                             2,
                             "it fails: \"<b>\"",
                             "");
-            events.alert(problem.alert("started"));
+            events.bus().publish(problem.alert("started"));
             assertTrue(events.annotate("Deployed \"shop\"", System.currentTimeMillis()));
             events.purged(2, new Purge(Purge.Target.ALL, List.of(), false), 4);
             raft.receivedSideChannel(2, ByteString.utf8("{\"after\":-1,\"version\":\"0.2.0\"}"));
@@ -130,7 +131,7 @@ class NodeEventsTest {
                                                                     new EventBody.Vote(
                                                                             2, 1, 7, true,
                                                                             false))))))));
-            events.answered("a", true);
+            events.objects().answered("a", true);
             edge.traffic().responseEnded(EndedResponse.to("/"));
             Set<String> expected =
                     Set.of(
@@ -155,7 +156,8 @@ class NodeEventsTest {
                 }
                 LockSupport.parkNanos(5_000_000);
             }
-            assertEquals(new EventBusStatus(0, 0), events.status());
+            assertEquals(0, events.bus().readers());
+            assertEquals(0, events.bus().dropped());
         }
         WireSchema schema = WireSchema.read();
         List<String> lines = journal();

@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.neurod.events.Annotations;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.json.JsonReader;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -43,9 +44,8 @@ class MetricsHistoryTest {
         }
     }
 
-    private static Map<String, Object> read(MetricsHistory history, String query)
-            throws IOException {
-        byte[] json = history.json("/metrics/history?" + query, (START + 3_600) * 1_000);
+    private static Map<String, Object> read(MetricsHistory history, String query) throws Exception {
+        byte[] json = history.json(Query.of("/metrics/history?" + query), (START + 3_600) * 1_000);
         return JsonReader.object(new String(json, UTF_8));
     }
 
@@ -61,7 +61,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void eachResolutionHasTheSameRequests() throws IOException {
+    void eachResolutionHasTheSameRequests() throws Exception {
         MetricsHistory history = open();
         run(history, START - 1, 62, 5);
         Map<String, Object> seconds = read(history, period(START, START + 60, 1));
@@ -91,7 +91,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void aRestartLeavesAGapOnly() throws IOException {
+    void aRestartLeavesAGapOnly() throws Exception {
         MetricsHistory earlier = open();
         run(earlier, START, 20, 5);
         earlier.save();
@@ -106,7 +106,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void aDamagedFileIsIgnored() throws IOException {
+    void aDamagedFileIsIgnored() throws Exception {
         MetricsHistory earlier = open();
         run(earlier, START, 20, 5);
         earlier.save();
@@ -125,7 +125,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void otherNodesAreKnownByTheirMetrics() throws IOException {
+    void otherNodesAreKnownByTheirMetrics() throws Exception {
         MetricsHistory history = open();
         for (int i = 0; i < 3; i++) {
             String stats =
@@ -149,7 +149,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void aNewOriginTakesTheColumnsOfOneThatIsNoLongerUsed() throws IOException {
+    void aNewOriginTakesTheColumnsOfOneThatIsNoLongerUsed() throws Exception {
         MetricsHistory history = open();
         for (int i = 0; i < 40; i++) {
             long[] total = new long[MetricsHistory.ORIGIN_COLUMNS.size()];
@@ -163,14 +163,15 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void theStepFollowsFromThePeriod() throws IOException {
+    void theStepFollowsFromThePeriod() throws Exception {
         MetricsHistory history = open();
         long end = START + 3_600;
         assertEquals(1L, read(history, "").get("step"));
         assertEquals(10L, read(history, "from=" + (end - 3_600) * 1_000).get("step"));
         assertEquals(60L, read(history, "from=" + (end - 86_400) * 1_000).get("step"));
+        assertEquals(60L, read(history, "to=0").get("step"));
         for (String query : List.of("step=5", "from=yesterday", "to=-1")) {
-            assertThrows(IllegalArgumentException.class, () -> read(history, query), query);
+            assertThrows(RequestException.class, () -> read(history, query), query);
         }
     }
 }

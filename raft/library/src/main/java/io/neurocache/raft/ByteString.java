@@ -50,6 +50,11 @@ public final class ByteString {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Decodes the bytes as UTF-8. */
+    public String text() {
+        return new String(backing, offset, length, StandardCharsets.UTF_8);
+    }
+
     /** Returns the number of bytes. */
     public int length() {
         return length;

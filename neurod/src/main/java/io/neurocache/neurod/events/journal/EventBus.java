@@ -3,8 +3,9 @@ package io.neurocache.neurod.events.journal;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,13 +16,15 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * needs no buffer and does not delay others.
  *
  * <p>{@link #publish}, {@link #tryPublish}, {@link #stream}, {@link #history}, {@link #dropped} and
- * {@link #endReaders} are safe from any thread, including event loops. {@link #open}, {@link
- * #start}, {@link #stop} and {@link #close} belong to the owner.
+ * {@link #endReaders} are safe from any thread, including event loops. {@link #start}, {@link
+ * #stop} and {@link #close} belong to the owner.
  */
 public final class EventBus implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventBus.class);
@@ -61,30 +64,16 @@ public final class EventBus implements AutoCloseable {
     private final Clock clock;
     private final LongSupplier nanoClock;
     private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
-    private final ConcurrentLinkedQueue<EventReader> joining = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger streams = new AtomicInteger();
-    private final AtomicInteger histories = new AtomicInteger();
+
+    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+    private final Semaphore histories = new Semaphore(MAX_HISTORIES);
     private final LongAdder dropped = new LongAdder();
-    private final List<EventReader> readers = new ArrayList<>();
+    private final Queue<EventReader> readers = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Journal.Cursor> cursors = new HashMap<>();
     private @Nullable Thread thread;
     private volatile boolean isStopping;
     private volatile boolean isClosed;
     private long warnedNanos;
-
-    private EventBus(
-            Journal journal,
-            int node,
-            StateProjection projection,
-            Clock clock,
-            LongSupplier nanoClock) {
-        this.journal = journal;
-        this.node = node;
-        this.projection = projection;
-        this.clock = clock;
-        this.nanoClock = nanoClock;
-        this.warnedNanos = nanoClock.getAsLong() - WARN_NANOS;
-    }
 
     /**
      * Opens the journal.
@@ -94,14 +83,7 @@ public final class EventBus implements AutoCloseable {
      * @param projection receives the lines found in the journal and then every new event
      * @throws IOException if the journal cannot be opened
      */
-    public static EventBus open(
-            Path directory, JournalLimits limits, int node, StateProjection projection, Clock clock)
-            throws IOException {
-        return open(directory, limits, node, projection, clock, System::nanoTime);
-    }
-
-    /** Opens the journal with another clock for ticks and pings, for tests. */
-    static EventBus open(
+    public EventBus(
             Path directory,
             JournalLimits limits,
             int node,
@@ -109,9 +91,13 @@ public final class EventBus implements AutoCloseable {
             Clock clock,
             LongSupplier nanoClock)
             throws IOException {
-        Journal journal =
+        this.journal =
                 Journal.open(directory, limits, clock.millis(), line -> restore(line, projection));
-        return new EventBus(journal, node, projection, clock, nanoClock);
+        this.node = node;
+        this.projection = projection;
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+        this.warnedNanos = nanoClock.getAsLong() - WARN_NANOS;
     }
 
     private static boolean restore(Line line, StateProjection projection) {
@@ -153,7 +139,7 @@ public final class EventBus implements AutoCloseable {
 
     /** Returns the number of clients that read the stream. */
     public int readers() {
-        return streams.get();
+        return MAX_STREAMS - streams.availablePermits();
     }
 
     /**
@@ -225,12 +211,10 @@ public final class EventBus implements AutoCloseable {
         accept(
                 exchange,
                 streams,
-                MAX_STREAMS,
                 "text/event-stream",
                 query -> {
                     exchange.writeBody(
-                            Unpooled.wrappedBuffer(
-                                    "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII)));
+                            Unpooled.copiedBuffer("retry: 1000\n\n", StandardCharsets.US_ASCII));
                     return new LiveReader(exchange, query, this::snapshot, nanoClock.getAsLong());
                 });
     }
@@ -240,81 +224,37 @@ public final class EventBus implements AutoCloseable {
         accept(
                 exchange,
                 histories,
-                MAX_HISTORIES,
                 "application/x-ndjson",
                 query -> new HistoryReader(exchange, query));
     }
 
-    /** Creates a reader after the response has started. */
-    private interface ReaderFactory {
-        EventReader create(EventQuery query);
-    }
-
     private void accept(
-            Exchange exchange, AtomicInteger count, int max, String type, ReaderFactory factory) {
+            Exchange exchange,
+            Semaphore slots,
+            String type,
+            Function<EventQuery, EventReader> readerOf) {
         EventQuery query;
         try {
             query = EventQuery.of(exchange.request());
-        } catch (EventQuery.BadQuery e) {
-            reject(exchange, 400, e.getMessage() + ".", Fields.EMPTY);
-            return;
-        }
-        if (count.incrementAndGet() > max || isStopping) {
-            count.decrementAndGet();
-            reject(
-                    exchange,
-                    503,
-                    "Too many readers (limit " + max + "), or the node is stopping.",
-                    Fields.of("Retry-After", "5"));
+            if (isStopping || !slots.tryAcquire()) {
+                String message = "Too many readers, or the node is stopping.";
+                throw new RequestException(503, message, Fields.of("Retry-After", "5"));
+            }
+        } catch (RequestException e) {
+            e.send(exchange);
             return;
         }
         boolean hasBody = !exchange.request().method().equals("HEAD");
-        Fields fields = head(type).add("X-Accel-Buffering", "no").build();
-        exchange.respond(new ResponseHead(200, fields), Unpooled.EMPTY_BUFFER, hasBody);
+        Fields.Builder fields =
+                Responses.uncached().add("Content-Type", type).add("X-Accel-Buffering", "no");
+        exchange.respond(new ResponseHead(200, fields.build()), Unpooled.EMPTY_BUFFER, hasBody);
         if (!hasBody) {
-            count.decrementAndGet();
+            slots.release();
             return;
         }
-        EventReader reader = factory.create(query);
-        exchange.setListener(new CountingListener(reader, count));
-        joining.add(reader);
-    }
-
-    /** Releases a reader's slot when its connection closes. */
-    private record CountingListener(EventReader reader, AtomicInteger count)
-            implements Exchange.Listener {
-        @Override
-        public void writable() {
-            reader.writable();
-        }
-
-        @Override
-        public void closed(boolean complete) {
-            count.decrementAndGet();
-            reader.closed(complete);
-        }
-    }
-
-    private Fields.Builder head(String type) {
-        return Fields.builder(5)
-                .add("Date", HttpDate.format(clock.millis()))
-                .add("Content-Type", type)
-                .add("Cache-Control", "no-store");
-    }
-
-    private void reject(Exchange exchange, int status, String message, Fields extraFields) {
-        byte[] body = (message + "\n").getBytes(StandardCharsets.UTF_8);
-        Fields fields =
-                head("text/plain; charset=utf-8")
-                        .add("Content-Length", Integer.toString(body.length))
-                        .addAll(extraFields)
-                        .build();
-        boolean hasBody = !exchange.request().method().equals("HEAD");
-        exchange.respond(new ResponseHead(status, fields), Unpooled.EMPTY_BUFFER, hasBody);
-        if (hasBody) {
-            exchange.writeBody(Unpooled.wrappedBuffer(body));
-            exchange.finish(Fields.EMPTY);
-        }
+        EventReader reader = readerOf.apply(query);
+        reader.listen(slots::release);
+        readers.add(reader);
     }
 
     /** Ends all streams and rejects new ones. Events are still written. */
@@ -327,24 +267,15 @@ public final class EventBus implements AutoCloseable {
     // Top of the thread: an error here must not stop the node, which can serve without events.
     @SuppressWarnings("CatchingUnchecked")
     private void run(LongConsumer ticker, Consumer<List<Event>> lostListener) {
-        while (!isClosed) {
-            try {
+        try {
+            while (!isClosed) {
                 runOnce(ticker, lostListener);
-            } catch (InterruptedException e) {
-                return;
-            } catch (RuntimeException e) {
-                LOG.error("event thread failed, /wire is no longer updated", e);
-                isStopping = true;
-                endAll();
-                return;
             }
-        }
-        endAll();
-    }
-
-    private void endAll() {
-        for (EventReader next = joining.poll(); next != null; next = joining.poll()) {
-            readers.add(next);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.error("event thread failed, /wire is no longer updated", e);
+            isStopping = true;
         }
         readers.forEach(EventReader::end);
     }
@@ -398,9 +329,6 @@ public final class EventBus implements AutoCloseable {
     }
 
     private void serve(long now) {
-        for (EventReader next = joining.poll(); next != null; next = joining.poll()) {
-            readers.add(next);
-        }
         for (Iterator<EventReader> each = readers.iterator(); each.hasNext(); ) {
             EventReader reader = each.next();
             if (reader.isClosed()) {

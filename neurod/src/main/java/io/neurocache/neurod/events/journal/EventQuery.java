@@ -1,12 +1,9 @@
 package io.neurocache.neurod.events.journal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.edge.http.RequestHead;
-import java.net.URLDecoder;
-import java.util.HashMap;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,109 +29,50 @@ record EventQuery(
         boolean isBatched,
         boolean hasState) {
     static final long NOTHING = -1;
-    static final long DEFAULT_LIMIT = 10_000;
-    static final long MAX_LIMIT = 100_000;
+    static final int DEFAULT_LIMIT = 10_000;
+    static final int MAX_LIMIT = 100_000;
 
-    private static final Set<String> NAMES =
-            Set.of("after", "from", "to", "limit", "types", "node", "batch", "state");
-    private static final int MAX_DIGITS = 18;
+    private static final List<String> NAMES =
+            List.of("after", "from", "to", "limit", "types", "node", "batch", "state");
 
     /**
      * Snapshots are always included, because the other events cannot be interpreted without them.
      */
     private static final String SNAPSHOT = "snapshot";
 
-    /** Thrown for an invalid request. The message is meant for the client. */
-    static final class BadQuery extends Exception {
-        private static final long serialVersionUID = 1;
-
-        BadQuery(String message) {
-            super(message);
-        }
-    }
-
     /**
      * Parses a request.
      *
-     * @throws BadQuery if a parameter is unknown, repeated or malformed
+     * @throws RequestException if a parameter is unknown, repeated or malformed
      */
-    static EventQuery of(RequestHead request) throws BadQuery {
-        Map<String, String> values = parameters(request.target());
-        long after = number(values, "after", NOTHING);
+    static EventQuery of(RequestHead request) throws RequestException {
+        Query query = Query.of(request.target());
+        if (!NAMES.containsAll(query.values().keySet())) {
+            throw new RequestException(
+                    "unknown parameter; accepted: " + String.join(", ", NAMES) + ".");
+        }
+        long after = query.number("after", NOTHING);
         @Nullable String last = request.fields().first("Last-Event-ID");
         if (last != null && !last.isEmpty()) {
             // The header is newer: a browser reconnects with its original query.
-            after = parse("Last-Event-ID", last.trim());
+            after = Query.parseNumber("Last-Event-ID", last.trim());
         }
-        long limit = number(values, "limit", DEFAULT_LIMIT);
-        if (limit < 1 || limit > MAX_LIMIT) {
-            throw new BadQuery("limit must be between 1 and " + MAX_LIMIT);
-        }
-        @Nullable String types = values.get("types");
+        String types = query.text("types");
         return new EventQuery(
                 after,
-                number(values, "from", NOTHING),
-                number(values, "to", Long.MAX_VALUE),
-                limit,
-                types == null || types.isEmpty()
-                        ? Set.of()
-                        : Set.copyOf(List.of(types.split(",", -1))),
-                (int) Math.min(number(values, "node", 0), Integer.MAX_VALUE),
-                isSet(values, "batch"),
-                isSet(values, "state"));
+                query.number("from", NOTHING),
+                query.number("to", Long.MAX_VALUE),
+                query.count("limit", DEFAULT_LIMIT, MAX_LIMIT),
+                types.isEmpty() ? Set.of() : Set.copyOf(List.of(types.split(",", -1))),
+                (int) Math.min(query.number("node", 0), Integer.MAX_VALUE),
+                isSet(query, "batch"),
+                isSet(query, "state"));
     }
 
-    private static Map<String, String> parameters(String target) throws BadQuery {
-        Map<String, String> values = new HashMap<>();
-        int mark = target.indexOf('?');
-        if (mark < 0 || mark == target.length() - 1) {
-            return values;
-        }
-        for (String each : target.substring(mark + 1).split("&", -1)) {
-            int equals = each.indexOf('=');
-            String name = equals < 0 ? each : each.substring(0, equals);
-            String value = equals < 0 ? "" : decoded(name, each.substring(equals + 1));
-            if (!NAMES.contains(name)) {
-                throw new BadQuery(
-                        "unknown parameter; accepted: after, from, to, limit, types, node, batch,"
-                                + " state");
-            }
-            if (values.put(name, value) != null) {
-                throw new BadQuery(name + " must not be repeated");
-            }
-        }
-        return values;
-    }
-
-    private static String decoded(String name, String value) throws BadQuery {
-        try {
-            return URLDecoder.decode(value, UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw new BadQuery(name + " has an invalid percent-encoding");
-        }
-    }
-
-    private static long number(Map<String, String> values, String name, long defaultValue)
-            throws BadQuery {
-        @Nullable String value = values.get(name);
-        return value == null ? defaultValue : parse(name, value);
-    }
-
-    private static long parse(String name, String value) throws BadQuery {
-        boolean isNumber =
-                !value.isEmpty()
-                        && value.length() <= MAX_DIGITS
-                        && value.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (!isNumber) {
-            throw new BadQuery(name + " must be a whole number");
-        }
-        return Long.parseLong(value);
-    }
-
-    private static boolean isSet(Map<String, String> values, String name) throws BadQuery {
-        @Nullable String value = values.get(name);
+    private static boolean isSet(Query query, String name) throws RequestException {
+        @Nullable String value = query.values().get(name);
         if (value != null && !value.equals("1") && !value.equals("0")) {
-            throw new BadQuery(name + " must be 0 or 1");
+            throw new RequestException(name + " must be 0 or 1.");
         }
         return "1".equals(value);
     }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.events.journal;
 
-import io.netty.buffer.ByteBuf;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -28,9 +29,16 @@ abstract class EventReader implements Exchange.Listener {
     private volatile boolean isReady = true;
 
     private volatile boolean isClosed;
+    private Runnable onClose = () -> {};
 
     EventReader(Exchange exchange) {
         this.exchange = exchange;
+    }
+
+    /** Starts to follow the connection, and runs an action once it is closed. */
+    final void listen(Runnable action) {
+        onClose = action;
+        exchange.setListener(this);
     }
 
     /** Appends the next events. Returns whether there may be more. */
@@ -56,11 +64,11 @@ abstract class EventReader implements Exchange.Listener {
 
     private void send(StringBuilder out, boolean isLast) {
         isReady = false;
-        byte[] bytes = out.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8);
+        byte[] bytes = out.toString().getBytes(UTF_8);
         exchange.eventLoop()
                 .execute(() -> {
                     if (bytes.length > 0) {
-                        exchange.writeBody(buffer(bytes));
+                        exchange.writeBody(Unpooled.wrappedBuffer(bytes));
                     }
                     if (isLast) {
                         exchange.finish(Fields.EMPTY);
@@ -68,10 +76,6 @@ abstract class EventReader implements Exchange.Listener {
                         isReady = true;
                     }
                 });
-    }
-
-    private static ByteBuf buffer(byte[] bytes) {
-        return Unpooled.wrappedBuffer(bytes);
     }
 
     /** Ends the response because the node is stopping or the journal cannot be read. */
@@ -95,5 +99,6 @@ abstract class EventReader implements Exchange.Listener {
     @Override
     public final void closed(boolean complete) {
         isClosed = true;
+        onClose.run();
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,13 +56,6 @@ final class Journal implements AutoCloseable {
     interface Visitor {
         /** Processes a line. Returns false to stop; the next read starts with this line again. */
         boolean visit(Line line);
-    }
-
-    /** Creates the snapshot at the start of a segment. */
-    @FunctionalInterface
-    interface SnapshotSource {
-        /** Returns the state after all appended events. */
-        Event snapshot();
     }
 
     /** A segment file: its first id and the number of valid bytes. */
@@ -116,10 +110,7 @@ final class Journal implements AutoCloseable {
         NavigableMap<Long, Segment> segments = list(directory);
         if (segments.isEmpty()) {
             long first = nowMillis * IDS_PER_MILLISECOND;
-            Segment segment = create(directory, first);
-            Journal empty = new Journal(directory, limits, segment, first);
-            empty.segments.put(first, segment);
-            return empty;
+            segments.put(first, create(directory, first));
         }
         Segment last = segments.lastEntry().getValue();
         Map.Entry<Long, Segment> before = segments.lowerEntry(last.firstId);
@@ -217,14 +208,14 @@ final class Journal implements AutoCloseable {
         return last.bytes + buffer.size() >= limits.fileBytes();
     }
 
-    /** Appends an event and returns its id. */
-    long append(Event event, SnapshotSource source) throws IOException {
+    /** Appends an event and returns its id. A new segment gets the state before it first. */
+    long append(Event event, Supplier<Event> snapshot) throws IOException {
         if (isFull()) {
             flush();
             startSegment();
         }
         if (last.bytes + buffer.size() == 0) {
-            add(source.snapshot());
+            add(snapshot.get());
         }
         long id = add(event);
         if (buffer.size() >= WRITE_BYTES) {

@@ -5,7 +5,7 @@
  *
  * <pre>{@code
  * EventBus events =
- *         EventBus.open(directory, JournalLimits.DEFAULT, node, projection, Clock.systemUTC());
+ *         new EventBus(directory, JournalLimits.DEFAULT, node, projection, clock, System::nanoTime);
  * events.start(now -> ..., lost -> ...);
  * events.publish(new EventBody.Annotation("deployed"));
  * events.stream(exchange);           // GET /wire

@@ -86,7 +86,7 @@ class EventBusTest {
     }
 
     private void open(JournalLimits limits) throws IOException {
-        eventBus = EventBus.open(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
+        eventBus = new EventBus(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
         eventBus.start(_ -> {}, _ -> {});
     }
 
@@ -480,7 +480,7 @@ class EventBusTest {
         List<EventBus.EventBatch> batches =
                 java.util.Collections.synchronizedList(new ArrayList<>());
         eventBus =
-                EventBus.open(
+                new EventBus(
                         directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
         eventBus.start(_ -> batches.add(eventBus.ownEventsAfter(2, after.get(), 180)), _ -> {});
         for (int i = 0; i < 6; i++) {
@@ -569,7 +569,7 @@ class EventBusTest {
         eventBus.close();
         List<Event> lost = java.util.Collections.synchronizedList(new ArrayList<>());
         JournalLimits limits = new JournalLimits(4 << 10, 4);
-        eventBus = EventBus.open(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
+        eventBus = new EventBus(directory, limits, 1, new EventCounter(), CLOCK, nanos::get);
         eventBus.start(_ -> {}, lost::addAll);
         eventBus.publish(new EventBody.Annotation("x".repeat(4 << 10)));
         awaitApplied(1);
@@ -605,7 +605,7 @@ class EventBusTest {
     void countsEventsDroppedBecauseTheQueueIsFull() throws IOException {
         eventBus.close();
         eventBus =
-                EventBus.open(
+                new EventBus(
                         directory, JournalLimits.DEFAULT, 1, new EventCounter(), CLOCK, nanos::get);
         for (int i = 0; i < 4_096 + 5; i++) {
             eventBus.publish(VOTE);

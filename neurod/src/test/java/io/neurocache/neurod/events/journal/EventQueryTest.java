@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.neurod.http.RequestException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,8 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventQueryTest {
-    private static EventQuery query(String parameters, String... fields)
-            throws EventQuery.BadQuery {
+    private static EventQuery query(String parameters, String... fields) throws RequestException {
         String target = "/wire" + parameters;
         return EventQuery.of(
                 new RequestHead("GET", "http", "localhost", target, Fields.of(fields)));
@@ -93,15 +93,14 @@ class EventQueryTest {
                 "?node=1&&to=2|unknown parameter",
             })
     void rejectsAnInvalidParameterByName(String parameters, String reason) {
-        EventQuery.BadQuery exception =
-                assertThrows(EventQuery.BadQuery.class, () -> query(parameters));
+        RequestException exception = assertThrows(RequestException.class, () -> query(parameters));
         assertTrue(
                 String.valueOf(exception.getMessage()).startsWith(reason), exception::getMessage);
     }
 
     @Test
     void rejectsAMalformedLastEventId() {
-        assertThrows(EventQuery.BadQuery.class, () -> query("", "Last-Event-ID", "abc"));
+        assertThrows(RequestException.class, () -> query("", "Last-Event-ID", "abc"));
     }
 
     @Test

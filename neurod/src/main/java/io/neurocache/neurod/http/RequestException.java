@@ -1,0 +1,31 @@
+package io.neurocache.neurod.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
+
+/** Rejects a request. The message is meant for the client. */
+public final class RequestException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final int status;
+    private final transient Fields fields;
+
+    /** Rejects an invalid request with 400. */
+    public RequestException(String message) {
+        this(400, message, Fields.EMPTY);
+    }
+
+    public RequestException(int status, String message, Fields fields) {
+        super(message);
+        this.status = status;
+        this.fields = fields;
+    }
+
+    /** Sends the message as plain text. */
+    public void send(Exchange exchange) {
+        Responses.send(
+                exchange, status, Responses.TEXT, (getMessage() + "\n").getBytes(UTF_8), fields);
+    }
+}
