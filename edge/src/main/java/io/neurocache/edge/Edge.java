@@ -35,6 +35,8 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -52,7 +54,7 @@ public final class Edge extends EdgeCore {
 
     private volatile @Nullable HttpServer server;
 
-    private volatile @Nullable SiteServers siteServers;
+    private volatile List<SiteServer> siteServers = List.of();
     private volatile @Nullable ServerCertificates certificates;
 
     /**
@@ -101,7 +103,11 @@ public final class Edge extends EdgeCore {
     /** The event loops, and the connections to origins and peers. */
     private record Sockets(IoThreads threads, OriginPool origins, PeerPool peers) {
         static Sockets open(Limits limits, OriginOptions options) {
-            IoThreads threads = threadsOf(limits);
+            int count = limits.getInt(Limit.IO_THREADS);
+            IoThreads threads =
+                    IoThreads.start(
+                            IoThreads.Transport.BEST,
+                            count == 0 ? Runtime.getRuntime().availableProcessors() : count);
             return new Sockets(
                     threads,
                     new OriginPool(
@@ -123,11 +129,6 @@ public final class Edge extends EdgeCore {
             peers.close();
             threads.close();
         }
-    }
-
-    private static IoThreads threadsOf(Limits limits) {
-        int count = limits.getInt(Limit.IO_THREADS);
-        return count == 0 ? IoThreads.start() : IoThreads.start(IoThreads.Transport.BEST, count);
     }
 
     /**
@@ -186,26 +187,61 @@ public final class Edge extends EdgeCore {
     public List<String> listenForSites(
             List<Listener> listeners, ServerCertificates certificates, ChallengeSource challenges)
             throws IOException {
-        Check.state(siteServers == null, "the sites already have listeners");
+        Check.state(siteServers.isEmpty(), "the sites already have listeners");
         // A TCP proxy on this host makes every visitor look local, so loopback is not trusted.
         EdgeHandler pages = handler(accessControl().withoutLoopback(), Exchange::abort);
-        SiteServers servers =
-                SiteServers.start(
-                        listeners,
-                        certificates,
-                        server(),
-                        serverOptions().withChallenges(challenges),
-                        port ->
-                                new SiteHandler(
-                                        this::routes,
-                                        pages,
-                                        port,
-                                        challenges,
-                                        EdgeEnvironment.real().clock()));
-        siteServers = servers;
-        servesSitesAt(servers.visiblePorts());
+        List<SiteServer> started = new ArrayList<>();
+        try {
+            // HTTPS comes first, because the others redirect to its port.
+            for (Listener listener :
+                    listeners.stream()
+                            .sorted(Comparator.comparing(Listener::scheme).reversed())
+                            .toList()) {
+                boolean isHttps = listener.scheme() == Listener.Scheme.HTTPS;
+                ServerOptions options = serverOptions().withChallenges(challenges).at(listener);
+                int httpsPort =
+                        started.isEmpty() || !started.getFirst().isHttps()
+                                ? SiteHandler.HTTPS_PORT
+                                : started.getFirst().visiblePort();
+                var handler =
+                        new SiteHandler(
+                                this::routes,
+                                pages,
+                                isHttps ? 0 : httpsPort,
+                                challenges,
+                                EdgeEnvironment.real().clock());
+                started.add(
+                        new SiteServer(
+                                listener,
+                                server().startAnother(
+                                                isHttps
+                                                        ? options.withCertificates(certificates)
+                                                        : options,
+                                                handler)));
+            }
+        } catch (IOException | RuntimeException failed) {
+            started.forEach(each -> each.server.close());
+            throw failed;
+        }
+        siteServers = List.copyOf(started);
+        servesSitesAt(started.stream().map(SiteServer::visiblePort).toList());
         this.certificates = certificates;
-        return servers.addresses();
+        return started.stream().map(SiteServer::url).toList();
+    }
+
+    private record SiteServer(Listener listener, HttpServer server) {
+        boolean isHttps() {
+            return listener.scheme() == Listener.Scheme.HTTPS;
+        }
+
+        int visiblePort() {
+            return listener.publicPort() == 0 ? server.address().getPort() : listener.publicPort();
+        }
+
+        String url() {
+            return (isHttps() ? "https://" : "http://")
+                    + listener.address().withPort(server.address().getPort());
+        }
     }
 
     private HttpServer server() {
@@ -243,9 +279,10 @@ public final class Edge extends EdgeCore {
         if (routes.usesTls()) {
             sockets.origins().prepareTls();
         }
-        SiteServers sites = siteServers;
-        if (sites != null) {
-            sites.replaceCertificates(certificates);
+        for (SiteServer each : siteServers) {
+            if (each.isHttps()) {
+                each.server.replaceCertificates(certificates);
+            }
         }
         server().replaceCertificate(certificates.own());
         replaceKey(certificates.own().peerKey());
@@ -296,24 +333,19 @@ public final class Edge extends EdgeCore {
      * @return whether all of them finished before the deadline
      */
     public boolean drain(Duration deadline) {
-        SiteServers sites = siteServers;
-        if (sites == null) {
-            return server().drain(deadline);
-        }
         long endNanos = System.nanoTime() + deadline.toNanos();
-        sites.startDraining();
+        siteServers.forEach(each -> each.server.startDraining());
         boolean isDrained = server().drain(deadline);
-        Duration left = Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
-        return sites.awaitDrained(left) && isDrained;
+        for (SiteServer each : siteServers) {
+            isDrained &= each.server.awaitDrained(Duration.ofNanos(endNanos - System.nanoTime()));
+        }
+        return isDrained;
     }
 
     /** Stops at once, and flushes the slab to disk. */
     @Override
     public void close() throws IOException {
-        SiteServers sites = siteServers;
-        if (sites != null) {
-            sites.close();
-        }
+        siteServers.forEach(each -> each.server.close());
         HttpServer running = server;
         if (running != null) {
             running.close();

@@ -270,7 +270,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      * a few times a second.
      */
     public void addHits(String key, int count) {
-        explainer.addHits(key, count);
+        cache.history().addHits(key, count);
     }
 
     /** Returns the number of other edges that this one may fetch from. */

@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Applies the rules of a route between the choice of the route and the cache, in this order:
@@ -142,13 +141,8 @@ final class RouteGate implements AutoCloseable {
         void checked(PasswordCheck.Result result) {
             if (exchange.eventLoop().inEventLoop() && !isStarted) {
                 proceed(result);
-                return;
-            }
-            try {
-                exchange.eventLoop().execute(() -> proceed(result));
-            } catch (RejectedExecutionException closed) {
-                // The edge has been closed, and the exchange with it.
-                return;
+            } else {
+                exchange.execute(() -> proceed(result));
             }
         }
 

@@ -13,6 +13,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.tls.ChallengeSource;
+import io.neurocache.edge.write.PurgeMethod;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
@@ -24,7 +25,7 @@ final class SiteHandler implements ExchangeHandler {
     /** Certificate authorities request these paths over http (RFC 8555 §8.3). */
     private static final String CHALLENGES = "/.well-known/acme-challenge/";
 
-    private static final int HTTPS_PORT = 443;
+    static final int HTTPS_PORT = 443;
 
     private final Supplier<Routes> routes;
     private final EdgeHandler pages;
@@ -118,13 +119,9 @@ final class SiteHandler implements ExchangeHandler {
         return !site.servesHttp()
                 && !exchange.secure()
                 && request.target().startsWith("/")
-                && !isPurge(request)
+                // Applications send purges from their own server, and do not follow redirects.
+                && !PurgeMethod.matches(request)
                 && exchange.visitor().scheme().equals("http");
-    }
-
-    /** Applications send these from their own server, and do not follow redirects. */
-    private static boolean isPurge(RequestHead request) {
-        return request.method().equals("PURGE") || request.method().equals("BAN");
     }
 
     private String authority(RequestHead request) {

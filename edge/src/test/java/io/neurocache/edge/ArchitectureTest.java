@@ -15,7 +15,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.neurocache.edge.access.RateLimiter;
-import io.neurocache.edge.cache.Responder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +162,7 @@ class ArchitectureTest {
                     .that()
                     .resideOutsideOfPackages(OUTSIDE)
                     .and()
-                    .doNotBelongToAnyOf(Edge.class, SiteServers.class)
+                    .doNotBelongToAnyOf(Edge.class)
                     .should()
                     .accessTargetWhere(matches(SYSTEM_TIME_OR_THREAD));
 
@@ -174,7 +173,9 @@ class ArchitectureTest {
                     .that()
                     .resideOutsideOfPackages(OUTSIDE)
                     .and()
-                    .doNotBelongToAnyOf(RateLimiter.class, Responder.class)
+                    .doNotBelongToAnyOf(RateLimiter.class)
+                    .and()
+                    .doNotHaveSimpleName("Responder")
                     .should()
                     .accessTargetWhere(matches(SYSTEM_RANDOM));
 

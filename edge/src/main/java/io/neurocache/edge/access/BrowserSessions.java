@@ -11,8 +11,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,16 +46,8 @@ public final class BrowserSessions {
      */
     private record Session(String token, String key, long end) {}
 
-    /** By id; guarded by itself. */
-    private final Map<String, Session> sessions =
-            new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Session> eldest) {
-                    return size() > MAX_SESSIONS;
-                }
-            };
+    /** By id, the oldest first. Guarded by this. */
+    private final SequencedMap<String, Session> sessions = new LinkedHashMap<>();
 
     /** Creates an empty set of sessions. */
     public BrowserSessions(InstantSource clock) {
@@ -81,11 +72,12 @@ public final class BrowserSessions {
      * @param isSecure whether the browser may send the cookie over encrypted connections only
      * @return the fields of the response, with the cookie and the key
      */
-    Fields start(String token, boolean isSecure) {
+    synchronized Fields start(String token, boolean isSecure) {
         String id = random(ID_BYTES);
         String key = random(ID_BYTES);
-        synchronized (sessions) {
-            sessions.put(id, new Session(token, key, clock.millis() + MAX_AGE.toMillis()));
+        sessions.put(id, new Session(token, key, clock.millis() + MAX_AGE.toMillis()));
+        if (sessions.size() > MAX_SESSIONS) {
+            sessions.pollFirstEntry();
         }
         return Fields.of(
                 "Set-Cookie",
@@ -95,13 +87,8 @@ public final class BrowserSessions {
     }
 
     /** Ends the session of a request, if it has one. Returns the value of {@code Set-Cookie}. */
-    public String end(RequestHead request, boolean isSecure) {
-        idOf(request.fields())
-                .ifPresent(id -> {
-                    synchronized (sessions) {
-                        sessions.remove(id);
-                    }
-                });
+    public synchronized String end(RequestHead request, boolean isSecure) {
+        sessions.remove(idOf(request.fields()));
         return cookie("", 0, isSecure);
     }
 
@@ -133,26 +120,21 @@ public final class BrowserSessions {
         return session == null ? null : session.token();
     }
 
-    private @Nullable Session find(RequestHead request) {
-        Optional<String> id = idOf(request.fields());
-        if (id.isEmpty()) {
-            return null;
-        }
-        synchronized (sessions) {
-            Session session = sessions.get(id.get());
-            return session != null && clock.millis() < session.end() ? session : null;
-        }
+    private synchronized @Nullable Session find(RequestHead request) {
+        Session session = sessions.get(idOf(request.fields()));
+        return session != null && clock.millis() < session.end() ? session : null;
     }
 
-    private Optional<String> idOf(Fields fields) {
+    /** Returns the value of the cookie; empty without one. */
+    private String idOf(Fields fields) {
         for (String line : fields.all("Cookie")) {
             for (String pair : line.split(";", -1)) {
                 int equals = pair.indexOf('=');
                 if (equals > 0 && pair.substring(0, equals).trim().equals(cookie)) {
-                    return Optional.of(pair.substring(equals + 1).trim());
+                    return pair.substring(equals + 1).trim();
                 }
             }
         }
-        return Optional.empty();
+        return "";
     }
 }

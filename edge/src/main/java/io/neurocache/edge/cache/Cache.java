@@ -123,7 +123,7 @@ public final class Cache {
     final RequestHistory history = new RequestHistory();
     final ActiveFills fills;
     final Invalidator invalidator;
-    final Responder responder;
+
     final SyntheticResponses responses;
     final OriginRecorder recorder;
 
@@ -154,7 +154,7 @@ public final class Cache {
         this.upstreams = upstreams;
         this.fills = new ActiveFills(context, objects, upstreams, history, compressor);
         this.invalidator = new Invalidator(variants, cluster, catalog, routes, clock);
-        this.responder = new Responder(clock, upstreams::self);
+
         this.responses = new SyntheticResponses(clock);
         this.recorder = new OriginRecorder(history, clock);
     }
@@ -202,7 +202,7 @@ public final class Cache {
             return;
         }
         SelectedResponse response = SelectedResponse.published(store, handle, head, Fields.EMPTY);
-        responder.send(exchange, request.peer(), response, new CacheStatus.Hit(0, ""));
+        Responder.send(this, exchange, request.peer(), response, new CacheStatus.Hit(0, ""));
     }
 
     /**
@@ -228,7 +228,7 @@ public final class Cache {
         if (handle == Slab.NONE) {
             return null;
         }
-        StoredHead head = StoredHead.read(store.slab().meta(handle));
+        StoredHead head = store.head(handle);
         if (head == null) {
             store.slab().release(handle);
         }

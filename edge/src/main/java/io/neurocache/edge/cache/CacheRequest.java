@@ -194,13 +194,8 @@ public record CacheRequest(
 
     /** Returns whether a stale response may be served while no origin is reachable. */
     boolean mayServeStale(CacheControl.Request directives, Freshness stored, long nowMillis) {
-        return StaleIfError.decide(
-                        StaleIfError.Kind.BROKEN,
-                        directives,
-                        stored,
-                        nowMillis,
-                        reusePolicy(directives))
-                instanceof StaleIfError.ServeStale;
+        return StaleIfError.NO_RESPONSE.mayServe(
+                directives, stored, nowMillis, reusePolicy(directives));
     }
 
     /** Returns what the route prescribes once stored responses may no longer be served. */

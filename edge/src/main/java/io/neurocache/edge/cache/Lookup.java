@@ -248,7 +248,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         // After a fill, the response is in the cache only because this request has waited for it.
         exchange.describe(attempts > 0 ? Outcome.MISS : ttl < 0 ? Outcome.STALE : Outcome.HIT, "");
         exchange.selected(length, ttl);
-        cache.responder.send(exchange, request.peer(), response, new CacheStatus.Hit(ttl, detail));
+        Responder.send(cache, exchange, request.peer(), response, new CacheStatus.Hit(ttl, detail));
     }
 
     /** Sends a response for which the request has waited. */
@@ -257,7 +257,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         exchange.describe(source, upstream);
         exchange.selected(
                 response.length(), response.head().freshness().ttlSeconds(cache.clock.millis()));
-        cache.responder.send(exchange, request.peer(), response, status);
+        Responder.send(cache, exchange, request.peer(), response, status);
     }
 
     /** Continues with a stored response that cannot be served as it is. */
@@ -426,7 +426,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         }
 
         private void serveStaged(Known known) {
-            StoredHead head = StoredHead.read(cache.store.slab().meta(staged));
+            StoredHead head = cache.store.head(staged);
             if (head == null) {
                 releaseStaged();
                 askHolders();
@@ -618,10 +618,17 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             return;
         }
         cache.recorder.originFailed(request, failure);
-        switch (decide(failure.kind(), isPurged)) {
-            case StaleIfError.ServeStale() -> serveStale(CacheStatus.NO_STATUS);
-            case StaleIfError.ForwardError() -> error(failure, failure.kind().status());
-            case StaleIfError.Generate(int status) -> error(failure, status);
+        StaleResponse held = stale;
+        int status = failure.kind().status();
+        if (held == null || held.fallback() == Fallback.FORBIDDEN || isPurged || isPurged(held)) {
+            error(failure, status);
+        } else if (request.mayServeStale(
+                CacheControl.ofRequest(head().fields()),
+                held.head().freshness(),
+                cache.clock.millis())) {
+            serveStale(CacheStatus.NO_STATUS);
+        } else {
+            error(failure, StaleIfError.errorStatus(status, held.head().freshness()));
         }
     }
 
@@ -633,22 +640,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
 
             cache.responses.absent(exchange);
         }
-    }
-
-    /** Decides whether the stale response that it found replaces an error. */
-    private StaleIfError decide(OriginFailure.Kind failure, boolean isPurged) {
-        StaleResponse held = stale;
-        if (held == null || held.fallback() == Fallback.FORBIDDEN || isPurged || isPurged(held)) {
-            return new StaleIfError.Generate(failure.status());
-        }
-        StaleIfError.Kind kind =
-                switch (failure) {
-                    case TIMEOUT -> StaleIfError.Kind.TIMEOUT;
-                    case OVERLOADED -> StaleIfError.Kind.OVERLOADED;
-                    default -> StaleIfError.Kind.BROKEN;
-                };
-        CacheControl.Request directives = CacheControl.ofRequest(head().fields());
-        return held.decide(kind, head(), request.reusePolicy(directives), cache.clock.millis());
     }
 
     private boolean isPurged(StaleResponse held) {

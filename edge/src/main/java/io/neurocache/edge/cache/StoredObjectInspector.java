@@ -92,7 +92,7 @@ public final class StoredObjectInspector implements CacheInspector {
         if (handle == Slab.NONE) {
             return false;
         }
-        StoredHead head = StoredHead.read(store.slab().meta(handle));
+        StoredHead head = store.head(handle);
         boolean isMet = head != null && condition.test(head);
         store.slab().release(handle);
         return isMet;

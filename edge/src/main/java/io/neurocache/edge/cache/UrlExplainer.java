@@ -6,7 +6,6 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.insight.KeyHistory;
 import io.neurocache.edge.insight.OriginResponse;
@@ -81,11 +80,6 @@ public final class UrlExplainer {
                 routes.sites().find(request.authority()));
     }
 
-    /** Adds hits to the history of a key. */
-    public void addHits(String key, int count) {
-        cache.history.addHits(key, count);
-    }
-
     private static RequestHead get(String scheme, String authority, String target) {
         return new RequestHead("GET", scheme, authority, target, Fields.EMPTY);
     }
@@ -119,7 +113,7 @@ public final class UrlExplainer {
             return null;
         }
         try {
-            StoredHead head = StoredHead.read(cache.store.slab().meta(handle));
+            StoredHead head = cache.store.head(handle);
             Verdict verdict =
                     head == null ? Verdict.PURGED : head.verdict(cache.cluster.activePurges(), key);
             if (head == null || verdict == Verdict.PURGED) {
@@ -128,7 +122,7 @@ public final class UrlExplainer {
             Freshness freshness = head.freshness();
             return new StoredCopy(
                     head.status(),
-                    OriginResponse.shown(new ResponseHead(head.status(), head.fields())),
+                    OriginResponse.shown(head.response()),
                     verdict == Verdict.CURRENT
                             ? freshness
                             : freshness.staleFrom(

@@ -1,9 +1,5 @@
 package io.neurocache.edge.fill;
 
-import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.rules.CacheControl;
-import io.neurocache.edge.rules.ReusePolicy;
-import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.store.StoredHead;
 
 /**
@@ -20,18 +16,5 @@ public record StaleResponse(long handle, StoredHead head, Fallback fallback) {
         ALLOWED,
         /** Never, because it may have been purged. */
         FORBIDDEN
-    }
-
-    /** Decides whether a request gets it or an error, after the upstream has failed. */
-    public StaleIfError decide(
-            StaleIfError.Kind kind, RequestHead request, ReusePolicy policy, long nowMillis) {
-        return fallback == Fallback.FORBIDDEN
-                ? StaleIfError.decide(kind)
-                : StaleIfError.decide(
-                        kind,
-                        CacheControl.ofRequest(request.fields()),
-                        head.freshness(),
-                        nowMillis,
-                        policy);
     }
 }

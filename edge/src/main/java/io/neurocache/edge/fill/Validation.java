@@ -5,6 +5,7 @@ import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.CompressionRules;
@@ -66,12 +67,12 @@ final class Validation implements AutoCloseable {
     boolean canReplace(int status) {
 
         return StaleIfError.isFailure(status)
-                && stale.decide(
-                                StaleIfError.Kind.ERROR_RESPONSE,
-                                request.head(),
-                                request.reusePolicy(),
-                                shared.clock().millis())
-                        instanceof StaleIfError.ServeStale;
+                && stale.fallback() == StaleResponse.Fallback.ALLOWED
+                && StaleIfError.ERROR_RESPONSE.mayServe(
+                        CacheControl.ofRequest(request.head().fields()),
+                        stale.head().freshness(),
+                        shared.clock().millis(),
+                        request.reusePolicy());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.neurocache.edge.http;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,12 +62,12 @@ public final class Fields {
 
     /** Returns the name of the line at an index below {@link #count()}, as received. */
     public String name(int index) {
-        return lines[2 * check(index)];
+        return lines[2 * Objects.checkIndex(index, count)];
     }
 
     /** Returns the value of the line at an index below {@link #count()}. */
     public String value(int index) {
-        return lines[2 * check(index) + 1];
+        return lines[2 * Objects.checkIndex(index, count) + 1];
     }
 
     /** Returns whether at least one line has this name. */
@@ -144,13 +145,6 @@ public final class Fields {
             at++;
         }
         return at;
-    }
-
-    private int check(int index) {
-        if (index < 0 || index >= count) {
-            throw new IndexOutOfBoundsException(index);
-        }
-        return index;
     }
 
     @Override

@@ -72,6 +72,10 @@ public record OriginResponse(
                 cut(Storability.requestField(reason, request, head.fields())));
     }
 
+    OriginResponse withReason(Storability.Reason other) {
+        return new OriginResponse(timeMillis, status, tookMillis, upstream, other, fields);
+    }
+
     /**
      * Returns the fields that affect caching. Values are shortened, and those of cookies hidden.
      */

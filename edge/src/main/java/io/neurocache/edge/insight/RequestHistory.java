@@ -6,7 +6,9 @@ import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Storability;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +41,13 @@ public final class RequestHistory {
 
     /** Creates an empty history. */
     public RequestHistory() {
-        for (int i = 0; i < buckets.length; i++) {
-            buckets[i] = new Bucket();
-        }
+        Arrays.setAll(buckets, _ -> new Bucket());
+    }
+
+    /** Changes the entry of a key, under the lock of its bucket. */
+    private void update(String key, Consumer<Entry> change) {
+        long hash = NameHashes.key(key);
+        bucket(hash).update(hash, change);
     }
 
     private Bucket bucket(long hash) {
@@ -66,20 +72,28 @@ public final class RequestHistory {
         if (CacheKey.isPage(key)) {
             lastPage = key;
         }
-        long hash = NameHashes.key(key);
-        bucket(hash).add(hash, outcome, 1);
+        update(key, entry -> entry.add(outcome, 1));
     }
 
     /** Adds hits since the last call. They include those of {@link #addStaleHit}. */
     public void addHits(String key, int count) {
-        long hash = NameHashes.key(key);
-        bucket(hash).addHits(hash, count);
+        update(
+                key,
+                entry -> {
+                    int stale = Math.min(count, entry.staleHits);
+                    entry.staleHits -= stale;
+                    entry.add(Outcome.HIT, count - stale);
+                });
     }
 
     /** Adds a request that found an expired response and got it at once. */
     void addStaleHit(String key) {
-        long hash = NameHashes.key(key);
-        bucket(hash).addStaleHit(hash);
+        update(
+                key,
+                entry -> {
+                    entry.staleHits++;
+                    entry.add(Outcome.STALE, 1);
+                });
     }
 
     /**
@@ -89,20 +103,27 @@ public final class RequestHistory {
      *     does not replace an earlier response
      */
     public void responded(String key, OriginResponse response, boolean isTypical) {
-        long hash = NameHashes.key(key);
-        bucket(hash).responded(hash, response, isTypical);
+        update(
+                key,
+                entry -> {
+                    entry.response =
+                            isTypical || entry.response == null ? response : entry.response;
+                    entry.error = null;
+                });
     }
 
     /** Records that the last response was not stored after all. */
     public void notStored(String key, Storability.Reason reason) {
-        long hash = NameHashes.key(key);
-        bucket(hash).notStored(hash, reason);
+        update(
+                key,
+                entry ->
+                        entry.response =
+                                entry.response == null ? null : entry.response.withReason(reason));
     }
 
     /** Records that the origin sent no response. */
     public void failed(String key, OriginError error) {
-        long hash = NameHashes.key(key);
-        bucket(hash).failed(hash, error);
+        update(key, entry -> entry.error = error);
     }
 
     /** Returns the key of the last page that was not a hit; empty if there was none. */
@@ -121,10 +142,11 @@ public final class RequestHistory {
         private final @Nullable Entry[] entries = new @Nullable Entry[BUCKET_KEYS];
         private int requests;
 
-        synchronized void add(long hash, Outcome outcome, int count) {
+        synchronized void update(long hash, Consumer<Entry> change) {
             Entry entry = entry(hash);
-            entry.add(outcome, count);
-            requests += Math.min(count, HALVE_AFTER);
+            int before = entry.requests;
+            change.accept(entry);
+            requests += entry.requests - before;
             if (requests >= HALVE_AFTER) {
                 requests = 0;
                 for (Entry each : entries) {
@@ -133,46 +155,6 @@ public final class RequestHistory {
                     }
                 }
             }
-        }
-
-        synchronized void addHits(long hash, int count) {
-            Entry entry = entry(hash);
-            int stale = Math.min(count, entry.staleHits);
-            entry.staleHits -= stale;
-            if (count > stale) {
-                add(hash, Outcome.HIT, count - stale);
-            }
-        }
-
-        synchronized void addStaleHit(long hash) {
-            entry(hash).staleHits++;
-            add(hash, Outcome.STALE, 1);
-        }
-
-        synchronized void responded(long hash, OriginResponse response, boolean isTypical) {
-            Entry entry = entry(hash);
-            if (isTypical || entry.response == null) {
-                entry.response = response;
-            }
-            entry.error = null;
-        }
-
-        synchronized void notStored(long hash, Storability.Reason reason) {
-            OriginResponse last = entry(hash).response;
-            if (last != null) {
-                entry(hash).response =
-                        new OriginResponse(
-                                last.timeMillis(),
-                                last.status(),
-                                last.tookMillis(),
-                                last.upstream(),
-                                reason,
-                                last.fields());
-            }
-        }
-
-        synchronized void failed(long hash, OriginError error) {
-            entry(hash).error = error;
         }
 
         synchronized KeyHistory find(long hash) {

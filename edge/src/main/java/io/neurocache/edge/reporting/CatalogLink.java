@@ -3,7 +3,6 @@ package io.neurocache.edge.reporting;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.insight.EdgeCounters;
-import java.time.Duration;
 
 /**
  * What the parts of a {@link CatalogReporter} share.
@@ -17,11 +16,4 @@ record CatalogLink(
         ObjectCatalog catalog,
         Cluster cluster,
         EdgeCounters counters,
-        Runnable wake) {
-    private static final long REPLY_NANOS = Duration.ofSeconds(30).toNanos();
-
-    /** Returns the callback for a request to the catalog that is sent now. */
-    <T> PendingReply<T> awaitReply(long nowNanos) {
-        return new PendingReply<>(nowNanos + REPLY_NANOS, wake);
-    }
-}
+        Runnable wake) {}

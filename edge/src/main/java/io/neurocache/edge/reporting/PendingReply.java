@@ -1,50 +1,67 @@
 package io.neurocache.edge.reporting;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply to one request to the catalog, kept until the reporter polls for it. Safe from any
- * thread. The first reply counts; later ones and those after a timeout are ignored.
- *
- * @param <T> the type of the reply
+ * The one request to the catalog that a reporter has in flight. Its reply may arrive on any thread,
+ * and is handled when the reporter polls. The first reply counts; later ones and those after a
+ * timeout are ignored.
  */
-final class PendingReply<T> implements Consumer<T> {
-    private final AtomicReference<@Nullable T> answer = new AtomicReference<>();
-    private final long deadlineNanos;
-    private final Runnable wake;
+final class PendingReply {
+    static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /**
-     * Creates a pending reply.
-     *
-     * @param deadlineNanos when the request times out, by the reporter's clock
-     * @param wake called when there is a reply
-     */
-    PendingReply(long deadlineNanos, Runnable wake) {
-        this.deadlineNanos = deadlineNanos;
+    private final Runnable wake;
+    private @Nullable Request<?> request;
+
+    /** Continues on the reporter's thread. */
+    interface Handler<T> {
+        /** Handles the reply, or null after a timeout. */
+        void handle(@Nullable T reply, long nowNanos);
+    }
+
+    private record Request<T>(
+            AtomicReference<@Nullable T> reply, long deadlineNanos, Handler<T> handler) {}
+
+    PendingReply(Runnable wake) {
         this.wake = wake;
     }
 
-    @Override
-    public void accept(T given) {
-        if (answer.compareAndSet(null, given)) {
-            wake.run();
+    /** Returns the callback for a request that is sent now. */
+    <T> Consumer<T> expect(long nowNanos, Handler<T> handler) {
+        AtomicReference<@Nullable T> reply = new AtomicReference<>();
+        request = new Request<>(reply, nowNanos + TIMEOUT_NANOS, handler);
+        return given -> {
+            if (reply.compareAndSet(null, given)) {
+                wake.run();
+            }
+        };
+    }
+
+    boolean isExpected() {
+        return request != null;
+    }
+
+    void cancel() {
+        request = null;
+    }
+
+    /**
+     * Handles a reply or a timeout. Returns the nanoseconds left if it still waits, otherwise 0.
+     */
+    long poll(long nowNanos) {
+        return request == null ? 0 : poll(request, nowNanos);
+    }
+
+    private <T> long poll(Request<T> sent, long nowNanos) {
+        T reply = sent.reply.get();
+        if (reply == null && sent.deadlineNanos - nowNanos > 0) {
+            return sent.deadlineNanos - nowNanos;
         }
-    }
-
-    /** Returns the reply; null if it has not arrived yet. */
-    @Nullable T answer() {
-        return answer.get();
-    }
-
-    /** Returns whether the deadline has passed without a reply. */
-    boolean isTimedOut(long nowNanos) {
-        return answer.get() == null && nowNanos - deadlineNanos >= 0;
-    }
-
-    /** Returns the nanoseconds until the deadline. */
-    long left(long nowNanos) {
-        return Math.max(0, deadlineNanos - nowNanos);
+        request = null;
+        sent.handler.handle(reply, nowNanos);
+        return 0;
     }
 }

@@ -44,7 +44,7 @@ final class PlacementReporter {
     private final ReadRateLimiter largeLimiter;
     private @Nullable BodyHasher bodyHasher;
     private Batch batch = new Batch(0);
-    private @Nullable PendingReply<Boolean> pendingReply;
+    private final PendingReply pendingReply;
     private int refusals;
     private long dueNanos;
 
@@ -60,6 +60,7 @@ final class PlacementReporter {
             ReportVerifier reportVerifier,
             long nowNanos) {
         this.link = link;
+        this.pendingReply = new PendingReply(link.wake());
         this.isStaged = isStaged;
         this.reportVerifier = reportVerifier;
         this.smallLimiter = new ReadRateLimiter(BYTES_PER_SECOND, BYTES_AT_ONCE, nowNanos);
@@ -69,9 +70,9 @@ final class PlacementReporter {
 
     /** Does what is due. Returns the nanoseconds until there is more. */
     long runOnce(long nowNanos) {
-        PendingReply<Boolean> pending = pendingReply;
-        if (pending != null && !settle(pending, nowNanos)) {
-            return pending.left(nowNanos);
+        long leftNanos = pendingReply.poll(nowNanos);
+        if (leftNanos > 0) {
+            return leftNanos;
         }
         if (dueNanos - nowNanos > 0) {
             return dueNanos - nowNanos;
@@ -83,12 +84,15 @@ final class PlacementReporter {
             dueNanos = nowNanos + INTERVAL_NANOS;
             return INTERVAL_NANOS;
         }
-        PendingReply<Boolean> next = link.awaitReply(nowNanos);
-        pendingReply = next;
-        link.catalog().place(batch.seenIndex(), batch.placed(), batch.removed(), next);
+        link.catalog()
+                .place(
+                        batch.seenIndex(),
+                        batch.placed(),
+                        batch.removed(),
+                        pendingReply.expect(nowNanos, this::settle));
         // If many keys are waiting, the next batch follows as soon as this one succeeds.
         dueNanos = nowNanos + (isBehind() ? 0 : INTERVAL_NANOS);
-        return next.left(nowNanos);
+        return PendingReply.TIMEOUT_NANOS;
     }
 
     private boolean isBehind() {
@@ -96,14 +100,8 @@ final class PlacementReporter {
                 && taken.size() + link.changed().size() >= ObjectCatalog.MAX_BATCH;
     }
 
-    /** Handles the reply to a report. Returns false if it has not arrived yet. */
-    private boolean settle(PendingReply<Boolean> pending, long nowNanos) {
-        Boolean answer = pending.answer();
-        if (answer == null && !pending.isTimedOut(nowNanos)) {
-            return false;
-        }
-        pendingReply = null;
-        if (answer != null && answer) {
+    private void settle(@Nullable Boolean isAccepted, long nowNanos) {
+        if (Boolean.TRUE.equals(isAccepted)) {
             List<ObjectCatalog.Held> placed = batch.placed();
             reportVerifier.add(placed, nowNanos);
             link.counters().placementsReported.add(placed.size());
@@ -116,7 +114,6 @@ final class PlacementReporter {
             dueNanos = nowNanos + Math.min(backOffNanos, MAX_BACK_OFF_NANOS);
             refusals++;
         }
-        return true;
     }
 
     private void gather(long nowNanos) {
@@ -164,20 +161,11 @@ final class PlacementReporter {
 
     private void reportRemoved(String key) {
         // The catalog may list a staged upload correctly, and it may be published at any moment.
-        if (isStaged.test(key) || isHeld(key)) {
+        if (isStaged.test(key) || link.objects().size(key) >= 0) {
             link.changed().note(key);
         } else {
             batch.remove(key);
         }
-    }
-
-    private boolean isHeld(String key) {
-        long handle = link.objects().acquire(key);
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        link.objects().release(handle);
-        return true;
     }
 
     private void hashLarge() {

@@ -2,7 +2,6 @@ package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog;
-import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -46,8 +45,8 @@ final class Reconciliation {
     private String after = "";
     private int position;
     private int unknown;
-    private Map<String, Long> seen = Map.of();
-    private @Nullable PendingReply<List<ObjectCatalog.Known>> pendingReply;
+
+    private final PendingReply pendingReply;
 
     private enum Stage {
         /** Waiting for {@code stepNanos}. */
@@ -61,6 +60,7 @@ final class Reconciliation {
     /** Creates a comparison that starts soon. */
     Reconciliation(CatalogLink link, long nowNanos) {
         this.link = link;
+        this.pendingReply = new PendingReply(link.wake());
         this.stepNanos = nowNanos + SETTLE_NANOS;
     }
 
@@ -69,18 +69,11 @@ final class Reconciliation {
         if (link.changed().takeOverflow()) {
             // Restart even if one is in progress: it may have passed the dropped keys already.
             begin(Stage.IDLE, nowNanos + SETTLE_NANOS);
-            pendingReply = null;
+            pendingReply.cancel();
         }
-        PendingReply<List<ObjectCatalog.Known>> pending = pendingReply;
-        if (pending != null) {
-            List<ObjectCatalog.Known> known = pending.answer();
-            if (known == null && !pending.isTimedOut(nowNanos)) {
-                return pending.left(nowNanos);
-            }
-            pendingReply = null;
-            if (known != null) {
-                compare(known, nowNanos);
-            }
+        long leftNanos = pendingReply.poll(nowNanos);
+        if (leftNanos > 0) {
+            return leftNanos;
         }
         if (stepNanos - nowNanos <= 0) {
             stepNanos = nowNanos + STEP_NANOS;
@@ -96,7 +89,6 @@ final class Reconciliation {
         stepNanos = atNanos;
         after = "";
         position = 1;
-        seen = Map.of();
     }
 
     private void step(long nowNanos) {
@@ -105,45 +97,30 @@ final class Reconciliation {
                 unknown = 0;
                 begin(Stage.LISTING, nowNanos);
             }
-            case LISTING -> link.catalog().list(after, STEP_OBJECTS, request(nowNanos));
+            case LISTING ->
+                    link.catalog()
+                            .list(
+                                    after,
+                                    STEP_OBJECTS,
+                                    pendingReply.expect(nowNanos, this::compareListed));
             case WALKING -> walk(nowNanos);
         }
     }
 
-    private PendingReply<List<ObjectCatalog.Known>> request(long nowNanos) {
-        PendingReply<List<ObjectCatalog.Known>> pending = link.awaitReply(nowNanos);
-        pendingReply = pending;
-        return pending;
-    }
-
-    private void compare(List<ObjectCatalog.Known> known, long nowNanos) {
-        switch (stage) {
-            case IDLE -> {}
-            case LISTING -> {
-                if (known.isEmpty()) {
-                    begin(Stage.WALKING, nowNanos + STEP_NANOS);
-                } else {
-                    known.forEach(this::lookFor);
-                    after = known.getLast().key();
-                }
-            }
-            case WALKING -> compareSeen(known, nowNanos);
-        }
-    }
-
-    private void lookFor(ObjectCatalog.Known known) {
-        if (!known.isHere()) {
+    private void compareListed(@Nullable List<ObjectCatalog.Known> known, long nowNanos) {
+        if (known == null) {
             return;
         }
-        long handle = link.objects().acquire(known.key());
-        boolean isSame =
-                handle != Slab.NONE && link.objects().size(handle) == known.content().size();
-        if (handle != Slab.NONE) {
-            link.objects().release(handle);
+        if (known.isEmpty()) {
+            begin(Stage.WALKING, nowNanos + STEP_NANOS);
+            return;
         }
-        if (!isSame) {
-            note(known.key());
+        for (ObjectCatalog.Known object : known) {
+            if (object.isHere() && link.objects().size(object.key()) != object.content().size()) {
+                note(object.key());
+            }
         }
+        after = known.getLast().key();
     }
 
     private void note(String key) {
@@ -168,11 +145,18 @@ final class Reconciliation {
                                     });
         }
         position = next;
-        seen = slice;
-        link.catalog().locate(List.copyOf(slice.keySet()), request(nowNanos));
+        link.catalog()
+                .locate(
+                        List.copyOf(slice.keySet()),
+                        pendingReply.expect(
+                                nowNanos, (known, now) -> compareSeen(slice, known, now)));
     }
 
-    private void compareSeen(List<ObjectCatalog.Known> known, long nowNanos) {
+    private void compareSeen(
+            Map<String, Long> seen, @Nullable List<ObjectCatalog.Known> known, long nowNanos) {
+        if (known == null) {
+            return;
+        }
         Map<String, Long> missing = new HashMap<>(seen);
         for (ObjectCatalog.Known object : known) {
             if (object.isHere()) {

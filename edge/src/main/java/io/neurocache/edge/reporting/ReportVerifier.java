@@ -1,7 +1,6 @@
 package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.coherence.ObjectCatalog;
-import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -29,13 +28,13 @@ final class ReportVerifier {
     private final CatalogLink link;
     private final Queue<Report> reported = new ArrayDeque<>();
     private int chars;
-    private Map<String, ObjectCatalog.Content> checked = Map.of();
-    private @Nullable PendingReply<List<ObjectCatalog.Known>> pendingReply;
+    private final PendingReply pendingReply;
 
     private record Report(ObjectCatalog.Held held, long atNanos) {}
 
     ReportVerifier(CatalogLink link) {
         this.link = link;
+        this.pendingReply = new PendingReply(link.wake());
     }
 
     /** Adds objects that have just been reported. */
@@ -57,16 +56,9 @@ final class ReportVerifier {
 
     /** Does what is due. Returns the nanoseconds until there is more. */
     long runOnce(long nowNanos) {
-        PendingReply<List<ObjectCatalog.Known>> pending = pendingReply;
-        if (pending != null) {
-            List<ObjectCatalog.Known> known = pending.answer();
-            if (known == null && !pending.isTimedOut(nowNanos)) {
-                return pending.left(nowNanos);
-            }
-            pendingReply = null;
-            if (known != null) {
-                compare(known);
-            }
+        long leftNanos = pendingReply.poll(nowNanos);
+        if (leftNanos > 0) {
+            return leftNanos;
         }
         Report oldest = reported.peek();
         if (oldest == null) {
@@ -89,14 +81,18 @@ final class ReportVerifier {
             ObjectCatalog.Held held = remove();
             next.put(held.key(), held.content());
         }
-        checked = next;
-        PendingReply<List<ObjectCatalog.Known>> pending = link.awaitReply(nowNanos);
-        pendingReply = pending;
-        link.catalog().locate(List.copyOf(next.keySet()), pending);
-        return pending.left(nowNanos);
+        link.catalog()
+                .locate(
+                        List.copyOf(next.keySet()),
+                        pendingReply.expect(nowNanos, (known, _) -> compare(next, known)));
+        return PendingReply.TIMEOUT_NANOS;
     }
 
-    private void compare(List<ObjectCatalog.Known> known) {
+    private void compare(
+            Map<String, ObjectCatalog.Content> checked, @Nullable List<ObjectCatalog.Known> known) {
+        if (known == null) {
+            return;
+        }
         Map<String, ObjectCatalog.Content> missing = new HashMap<>(checked);
         for (ObjectCatalog.Known object : known) {
             ObjectCatalog.Content content = missing.get(object.key());
@@ -107,9 +103,7 @@ final class ReportVerifier {
             }
         }
         for (String key : missing.keySet()) {
-            long handle = link.objects().acquire(key);
-            if (handle != Slab.NONE) {
-                link.objects().release(handle);
+            if (link.objects().size(key) >= 0) {
                 link.changed().note(key);
             }
         }

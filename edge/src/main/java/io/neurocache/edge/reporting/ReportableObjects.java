@@ -44,6 +44,17 @@ final class ReportableObjects {
         return handle;
     }
 
+    /** Returns the length of the body of an object in bytes; -1 if there is none. */
+    long size(String key) {
+        long handle = acquire(key);
+        if (handle == Slab.NONE) {
+            return -1;
+        }
+        long size = size(handle);
+        release(handle);
+        return size;
+    }
+
     private boolean isHeld(String key, long handle) {
         StoredHead head = StoredHead.read(slab.meta(handle));
         return head != null && head.verdict(activePurges, key) != Verdict.PURGED;

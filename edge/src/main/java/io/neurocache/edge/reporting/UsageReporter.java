@@ -30,14 +30,12 @@ final class UsageReporter {
     private final UsageBuffer trace;
     private final CatalogLink link;
     private final UsageCounts sums = new UsageCounts();
-    private Map<String, Long> reporting = Map.of();
-    private @Nullable PendingReply<List<ObjectCatalog.Known>> located;
-    private @Nullable PendingReply<Boolean> reported;
-    private long reportedHits;
+    private final PendingReply pendingReply;
     private long nextNanos;
 
     UsageReporter(CatalogLink link, UsageBuffer trace, long nowNanos) {
         this.link = link;
+        this.pendingReply = new PendingReply(link.wake());
         this.trace = trace;
         this.nextNanos = nowNanos + INTERVAL_NANOS;
     }
@@ -45,12 +43,8 @@ final class UsageReporter {
     /** Does what is due. Returns the nanoseconds until there is more. */
     long runOnce(long nowNanos) {
         trace.drain(sums::add);
-        PendingReply<List<ObjectCatalog.Known>> pending = located;
-        PendingReply<Boolean> touch = reported;
-        if (touch != null) {
-            settle(touch, nowNanos);
-        } else if (pending != null) {
-            settleLocated(pending, nowNanos);
+        if (pendingReply.isExpected()) {
+            var _ = pendingReply.poll(nowNanos);
         } else if (nowNanos - nextNanos >= 0 && !sums.isEmpty() && link.cluster().isUpToDate()) {
             nextNanos = nowNanos + INTERVAL_NANOS;
             locate(nowNanos);
@@ -69,27 +63,20 @@ final class UsageReporter {
                 used.merge(key, UsageCounts.times(taken), Long::sum);
             }
         }
-        if (used.isEmpty()) {
+        if (!used.isEmpty()) {
+            link.catalog()
+                    .locate(
+                            List.copyOf(used.keySet()),
+                            pendingReply.expect(
+                                    nowNanos, (known, now) -> report(used, known, now)));
+        }
+    }
+
+    private void report(
+            Map<String, Long> reporting, @Nullable List<ObjectCatalog.Known> known, long nowNanos) {
+        if (known == null) {
             return;
         }
-        reporting = used;
-        PendingReply<List<ObjectCatalog.Known>> pending = link.awaitReply(nowNanos);
-        located = pending;
-        link.catalog().locate(List.copyOf(used.keySet()), pending);
-    }
-
-    private void settleLocated(PendingReply<List<ObjectCatalog.Known>> pending, long nowNanos) {
-        List<ObjectCatalog.Known> known = pending.answer();
-        if (known != null) {
-            located = null;
-            report(known, nowNanos);
-        } else if (pending.isTimedOut(nowNanos)) {
-            located = null;
-            reporting = Map.of();
-        }
-    }
-
-    private void report(List<ObjectCatalog.Known> known, long nowNanos) {
         Map<String, Long> used = new HashMap<>(reporting);
         Set<String> unknown = new HashSet<>(used.keySet());
         List<ObjectCatalog.Use> uses = new ArrayList<>(known.size());
@@ -103,23 +90,19 @@ final class UsageReporter {
             }
         }
         unknown.forEach(link.changed()::note);
-        reporting = Map.of();
         if (!uses.isEmpty()) {
-            PendingReply<Boolean> pending = link.awaitReply(nowNanos);
-            reported = pending;
-            reportedHits = uses.stream().mapToLong(ObjectCatalog.Use::times).sum();
-            link.catalog().touch(uses, pending);
+            long hits = uses.stream().mapToLong(ObjectCatalog.Use::times).sum();
+            link.catalog()
+                    .touch(
+                            uses,
+                            pendingReply.expect(
+                                    nowNanos, (isAccepted, _) -> count(isAccepted, hits)));
         }
     }
 
-    private void settle(PendingReply<Boolean> pending, long nowNanos) {
-        Boolean answer = pending.answer();
-        if (answer == null && !pending.isTimedOut(nowNanos)) {
-            return;
-        }
-        reported = null;
-        if (answer != null && answer) {
-            link.counters().hitsReported.add(reportedHits);
+    private void count(@Nullable Boolean isAccepted, long hits) {
+        if (Boolean.TRUE.equals(isAccepted)) {
+            link.counters().hitsReported.add(hits);
         } else {
             link.counters().reportsFailed.increment();
         }

@@ -153,6 +153,7 @@ public final class CompressionRules {
     /** Returns whether a client that revalidates its copy has the response with these fields. */
     public static boolean isKnown(Fields request, Fields response) {
         String tag = response.first("ETag");
-        return tag != null && EntityTags.anyWeakMatch(request, "If-None-Match", tag);
+        return tag != null
+                && EntityTags.anyMatch(request, "If-None-Match", tag, EntityTags::weakMatch);
     }
 }

@@ -92,7 +92,8 @@ public final class Conditional {
                 return selected != null;
             }
             String tag = selected == null ? null : selected.fields().first("ETag");
-            return tag != null && EntityTags.anyStrongMatch(request, IF_MATCH, tag);
+            return tag != null
+                    && EntityTags.anyMatch(request, IF_MATCH, tag, EntityTags::strongMatch);
         }
         long since = HttpDate.parse(request, IF_UNMODIFIED_SINCE, nowMillis);
         if (since == HttpDate.INVALID) {
@@ -114,7 +115,8 @@ public final class Conditional {
             return false;
         }
         String tag = selected.fields().first("ETag");
-        return tag == null || !EntityTags.anyWeakMatch(request, IF_NONE_MATCH, tag);
+        return tag == null
+                || !EntityTags.anyMatch(request, IF_NONE_MATCH, tag, EntityTags::weakMatch);
     }
 
     /**

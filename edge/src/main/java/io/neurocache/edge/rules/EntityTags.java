@@ -2,6 +2,7 @@ package io.neurocache.edge.rules;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import java.util.function.BiPredicate;
 
 /**
  * Compares entity tags (RFC 9110 §8.8.3). Never throws on input.
@@ -31,19 +32,11 @@ final class EntityTags {
         return isWeak(tag) ? tag.substring(WEAK.length()) : tag;
     }
 
-    /** Returns whether the list of a precondition contains a tag, by weak comparison. */
-    static boolean anyWeakMatch(Fields fields, String name, String tag) {
-        return anyMatch(fields, name, tag, false);
-    }
-
-    /** Returns whether the list of a precondition contains a tag, by strong comparison. */
-    static boolean anyStrongMatch(Fields fields, String name, String tag) {
-        return anyMatch(fields, name, tag, true);
-    }
-
-    private static boolean anyMatch(Fields fields, String name, String tag, boolean strong) {
+    /** Returns whether the list of a precondition contains a tag. */
+    static boolean anyMatch(
+            Fields fields, String name, String tag, BiPredicate<String, String> match) {
         for (String line : fields.all(name)) {
-            if (listMatches(line, tag, strong)) {
+            if (listMatches(line, tag, match)) {
                 return true;
             }
         }
@@ -54,7 +47,7 @@ final class EntityTags {
      * Parses the list here instead of in Tokens, because a backslash does not escape in a tag
      * (etagc).
      */
-    private static boolean listMatches(String line, String tag, boolean strong) {
+    private static boolean listMatches(String line, String tag, BiPredicate<String, String> match) {
         int start = 0;
         boolean quoted = false;
         for (int i = 0; i <= line.length(); i++) {
@@ -65,7 +58,7 @@ final class EntityTags {
             if (i == line.length() || (c == ',' && !quoted)) {
                 String listed = Tokens.trim(line.substring(start, i));
                 start = i + 1;
-                if (strong ? strongMatch(listed, tag) : weakMatch(listed, tag)) {
+                if (match.test(listed, tag)) {
                     return true;
                 }
             }

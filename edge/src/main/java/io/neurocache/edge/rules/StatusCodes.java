@@ -44,9 +44,4 @@ final class StatusCodes {
     static boolean isSuccess(int status) {
         return status >= 200 && status < 300;
     }
-
-    /** Returns whether a response counts as an error of the origin (RFC 5861 §4). */
-    static boolean isServerFailure(int status) {
-        return status == 500 || status == 502 || status == 503 || status == 504;
-    }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,15 @@ final class DeadlineSweeper implements Runnable {
         @Nullable DeadlineCheck previous;
         @Nullable DeadlineCheck next;
         boolean watched;
+
+        static DeadlineCheck of(LongConsumer check) {
+            return new DeadlineCheck() {
+                @Override
+                void check(long nowNanos) {
+                    check.accept(nowNanos);
+                }
+            };
+        }
 
         /** Checks the deadlines. May remove this or any other check of the loop. */
         abstract void check(long nowNanos);

@@ -60,13 +60,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private final boolean secure;
     private final FlushConsolidator flush;
     private final Http1Decoder decoder;
-    private final DeadlineCheck deadlineCheck =
-            new DeadlineCheck() {
-                @Override
-                void check(long nowNanos) {
-                    checkDeadlines(nowNanos);
-                }
-            };
+    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkDeadlines);
     private @Nullable ChannelHandlerContext context;
     private @Nullable Http1Exchange exchange;
     private State state = State.IDLE;

@@ -71,13 +71,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     private final StreamInput.Connection streams;
     private final Http2FrameCodec codec;
     private final Channel channel;
-    private final DeadlineCheck deadlineCheck =
-            new DeadlineCheck() {
-                @Override
-                void check(long nowNanos) {
-                    checkIdle(nowNanos);
-                }
-            };
+    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkIdle);
 
     private boolean hasSentData;
     private long lastBusyNanos = System.nanoTime();
@@ -269,7 +263,8 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ServerContext.Drain.EVENT) {
-            goAway(ctx);
+            // The codec sends GOAWAY and waits for open streams to finish.
+            Futures.ignored(ctx.close());
         }
         ctx.fireUserEventTriggered(event);
     }
@@ -283,11 +278,6 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             LOG.debug("closed an HTTP/2 connection after an error", cause);
             Futures.ignored(ctx.close());
         }
-    }
-
-    /** Closes the channel. The codec sends GOAWAY and waits for open streams to finish. */
-    private void goAway(ChannelHandlerContext ctx) {
-        Futures.ignored(ctx.close());
     }
 
     /** Ends the connection without waiting for a client that may not be reading. */

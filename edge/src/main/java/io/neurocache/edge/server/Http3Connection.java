@@ -42,14 +42,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     private final ServerContext serverContext;
     private final QuicChannel channel;
-    private final DeadlineCheck deadlineCheck =
-            new DeadlineCheck() {
-                @Override
-                void check(long nowNanos) {
-                    checkIdle(nowNanos);
-                    buffers.measure(nowNanos);
-                }
-            };
+    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final StreamInput.Connection streams;
     private final QuicBuffers buffers;
     private long lastBusyNanos = System.nanoTime();
@@ -202,6 +195,11 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("QUIC connection failed", cause);
         Futures.ignored(ctx.close());
+    }
+
+    private void sweep(long nowNanos) {
+        checkIdle(nowNanos);
+        buffers.measure(nowNanos);
     }
 
     private void checkIdle(long nowNanos) {

@@ -147,7 +147,7 @@ public final class HttpServer implements AutoCloseable {
 
     private Channel bindTcp() throws IOException {
         InetSocketAddress address = options.listener().address().resolve();
-        ProtocolPipelines protocolPipelines = new ProtocolPipelines(serverContext);
+
         ServerBootstrap bootstrap = new ServerBootstrap();
         if (threads.epoll()) {
             bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, TcpGuard.UNSENT_BYTES);
@@ -164,7 +164,7 @@ public final class HttpServer implements AutoCloseable {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        accept(channel, protocolPipelines);
+                                        accept(channel);
                                     }
                                 })
                         .bind(address)
@@ -175,7 +175,7 @@ public final class HttpServer implements AutoCloseable {
         return bound.channel();
     }
 
-    private void accept(Channel channel, ProtocolPipelines protocolPipelines) {
+    private void accept(Channel channel) {
         if (!serverContext.admits(channel, tcpConnections)
                 || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             Futures.ignored(channel.close());
@@ -189,8 +189,7 @@ public final class HttpServer implements AutoCloseable {
             Futures.ignored(channel.close());
             return;
         }
-        pipeline.addLast(
-                new ProtocolPipelines.PortUnification(serverContext, protocolPipelines, channel));
+        pipeline.addLast(new PortUnification(serverContext, channel));
     }
 
     /** Returns the bound address. TCP and UDP use the same port. */

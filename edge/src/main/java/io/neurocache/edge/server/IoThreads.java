@@ -66,11 +66,6 @@ public final class IoThreads implements AutoCloseable {
         return new IoThreads(transport == Transport.BEST && Epoll.isAvailable(), count);
     }
 
-    /** Starts one event loop per processor, on the best available transport. */
-    public static IoThreads start() {
-        return start(Transport.BEST, Runtime.getRuntime().availableProcessors());
-    }
-
     private static ThreadFactory threadFactory() {
         AtomicInteger next = new AtomicInteger();
         return task -> new FastThreadLocalThread(task, "edge-io-" + next.getAndIncrement());

@@ -1,17 +1,17 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicTokenHandler;
+import io.neurocache.base.Sha256;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +28,6 @@ final class QuicTokens implements QuicTokenHandler {
     static final long LIFETIME_MILLIS = 30_000;
     static final long ROTATION_MILLIS = 60_000;
 
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int MAC_BYTES = 32;
     private static final int MAC_OFFSET = 1 + Long.BYTES;
     private static final int ID_OFFSET = MAC_OFFSET + MAC_BYTES;
@@ -63,7 +62,7 @@ final class QuicTokens implements QuicTokenHandler {
     public boolean writeToken(ByteBuf out, ByteBuf dcid, InetSocketAddress address) {
         long issued = nowMillis();
         rotate(issued);
-        byte[] id = bytes(dcid, dcid.readableBytes());
+        byte[] id = ByteBufUtil.getBytes(dcid);
         out.writeByte(current.id())
                 .writeLong(issued)
                 .writeBytes(mac(current, issued, address, id))
@@ -97,10 +96,8 @@ final class QuicTokens implements QuicTokenHandler {
         if (key == null || age < 0 || age > LIFETIME_MILLIS) {
             return -1;
         }
-        byte[] receivedMac = new byte[MAC_BYTES];
-        token.getBytes(start + MAC_OFFSET, receivedMac);
-        byte[] id = new byte[idBytes];
-        token.getBytes(start + ID_OFFSET, id);
+        byte[] receivedMac = ByteBufUtil.getBytes(token, start + MAC_OFFSET, MAC_BYTES);
+        byte[] id = ByteBufUtil.getBytes(token, start + ID_OFFSET, idBytes);
         // MessageDigest.isEqual takes the same time wherever the first difference is.
         return MessageDigest.isEqual(mac(key, issued, address, id), receivedMac) ? ID_OFFSET : -1;
     }
@@ -141,22 +138,10 @@ final class QuicTokens implements QuicTokenHandler {
     private Key newKey(byte id) {
         byte[] secret = new byte[MAC_BYTES];
         random.nextBytes(secret);
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(secret, ALGORITHM));
-            return new Key(id, mac);
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("every Java platform must have HmacSHA256", e);
-        }
+        return new Key(id, Sha256.newMac(secret));
     }
 
     private long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(clockNanos.getAsLong());
-    }
-
-    private static byte[] bytes(ByteBuf buffer, int length) {
-        byte[] bytes = new byte[length];
-        buffer.getBytes(buffer.readerIndex(), bytes);
-        return bytes;
     }
 }

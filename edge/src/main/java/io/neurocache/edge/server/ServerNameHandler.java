@@ -123,6 +123,6 @@ final class ServerNameHandler extends SniHandler {
 
     @Override
     protected SslHandler newSslHandler(SslContext context, ByteBufAllocator allocator) {
-        return ProtocolPipelines.newTls(context, allocator, serverContext.timeouts, guard);
+        return PortUnification.newTls(context, allocator, serverContext.timeouts, guard);
     }
 }

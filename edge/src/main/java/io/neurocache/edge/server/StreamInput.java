@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns the frames of one HTTP/2 or HTTP/3 stream into an exchange and its request body. */
-final class StreamInput {
+final class StreamInput extends DeadlineCheck {
     private static final Logger LOG = LoggerFactory.getLogger(StreamInput.class);
 
     /** No client expects a response sooner. */
@@ -48,13 +48,7 @@ final class StreamInput {
     private final ServerContext serverContext;
     private final StreamOutput output;
     private final long startNanos = System.nanoTime();
-    private final DeadlineCheck deadlineCheck =
-            new DeadlineCheck() {
-                @Override
-                void check(long nowNanos) {
-                    checkDeadlines(nowNanos);
-                }
-            };
+
     private @Nullable StreamExchange exchange;
     private StreamHead.Result.@Nullable Valid waiting;
 
@@ -73,7 +67,7 @@ final class StreamInput {
     }
 
     void opened() {
-        serverContext.sweeper(output.channel().eventLoop()).add(deadlineCheck);
+        serverContext.sweeper(output.channel().eventLoop()).add(this);
         share.charge(STREAM_BYTES);
     }
 
@@ -209,7 +203,7 @@ final class StreamInput {
     void closed() {
         done = true;
         waiting = null;
-        serverContext.sweeper(output.channel().eventLoop()).remove(deadlineCheck);
+        serverContext.sweeper(output.channel().eventLoop()).remove(this);
         share.close();
         if (exchange != null) {
             exchange.transportClosed("the client disconnected");
@@ -342,7 +336,8 @@ final class StreamInput {
         }
     }
 
-    private void checkDeadlines(long nowNanos) {
+    @Override
+    void check(long nowNanos) {
         StreamExchange current = exchange;
         if (output.isClosed()) {
             // Netty does not close a channel with unread frames when its stream is closed.

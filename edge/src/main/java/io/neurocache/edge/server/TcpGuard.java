@@ -34,14 +34,7 @@ final class TcpGuard extends ChannelDuplexHandler {
     final InputMeter tlsInput = new InputMeter();
     final InputMeter frameInput = new InputMeter();
     private final ServerContext serverContext;
-    private final DeadlineCheck deadlineCheck =
-            new DeadlineCheck() {
-                @Override
-                void check(long nowNanos) {
-                    checkProgress(nowNanos);
-                    afterRead();
-                }
-            };
+    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final Channel channel;
     private LongSupplier protocolBytes = () -> 0;
     private boolean isStalled;
@@ -165,6 +158,11 @@ final class TcpGuard extends ChannelDuplexHandler {
             }
             return ++writes < MAX_INSPECTED_WRITES;
         }
+    }
+
+    private void sweep(long nowNanos) {
+        checkProgress(nowNanos);
+        afterRead();
     }
 
     /** Detects progress in the outbound buffer: it shrinks, or its first entry advances. */

@@ -18,22 +18,19 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.tls.RejectingTrustManager;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
-import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +136,7 @@ record TlsContexts(
             ServerCertificate certificate, String... protocols) {
         return SslContextBuilder.forServer(certificate.key(), chain(certificate))
                 .keyStoreType(KEY_STORE)
-                .trustManager(new NoClientCertificates())
+                .trustManager(new RejectingTrustManager())
                 .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
                 .protocols("TLSv1.3", "TLSv1.2")
                 .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
@@ -180,7 +177,7 @@ record TlsContexts(
     private static QuicSslContextBuilder quicBuilder(ServerCertificate certificate)
             throws SSLException {
         return QuicSslContextBuilder.forServer(keys(certificate, chain(certificate)), null)
-                .trustManager(new NoClientCertificates())
+                .trustManager(new RejectingTrustManager())
                 .applicationProtocols(Http3.supportedApplicationProtocols())
                 .option(BoringSSLContextOption.GROUPS, QUIC_GROUPS);
     }
@@ -201,58 +198,6 @@ record TlsContexts(
             return keys;
         } catch (GeneralSecurityException | IOException e) {
             throw new SSLException("the certificate cannot be used for QUIC", e);
-        }
-    }
-
-    /**
-     * A trust manager that rejects all certificates: the server does not request any from clients.
-     * Without it, each TLS context would load and keep the JDK's 150 certificate authorities.
-     * Stateless.
-     */
-    private static final class NoClientCertificates extends X509ExtendedTrustManager {
-        private static CertificateException rejection() {
-            return new CertificateException("client certificates are not accepted");
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-                throws CertificateException {
-            throw rejection();
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-                throws CertificateException {
-            throw rejection();
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-                throws CertificateException {
-            throw rejection();
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-                throws CertificateException {
-            throw rejection();
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type)
-                throws CertificateException {
-            throw rejection();
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type)
-                throws CertificateException {
-            throw rejection();
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
         }
     }
 }

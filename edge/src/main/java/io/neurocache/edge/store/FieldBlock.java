@@ -23,27 +23,15 @@ public final class FieldBlock {
 
     /** Decodes the result of {@link #encode}. */
     static Fields decode(MemorySegment block) {
-        byte[] bytes = block.toArray(ValueLayout.JAVA_BYTE);
+        String lines =
+                new String(block.toArray(ValueLayout.JAVA_BYTE), StandardCharsets.ISO_8859_1);
         Fields.Builder fields = Fields.builder();
-        int start = 0;
-        while (start < bytes.length) {
-            int colon = indexOf(bytes, (byte) ':', start);
-            int end = indexOf(bytes, (byte) '\r', colon);
-            fields.add(text(bytes, start, colon), text(bytes, colon + 2, end));
-            start = end + 2;
+        int end;
+        for (int start = 0; start < lines.length(); start = end + 2) {
+            int colon = lines.indexOf(':', start);
+            end = lines.indexOf('\r', colon);
+            fields.add(lines.substring(start, colon), lines.substring(colon + 2, end));
         }
         return fields.build();
-    }
-
-    private static int indexOf(byte[] bytes, byte wanted, int from) {
-        int at = from;
-        while (bytes[at] != wanted) {
-            at++;
-        }
-        return at;
-    }
-
-    private static String text(byte[] bytes, int from, int to) {
-        return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
     }
 }

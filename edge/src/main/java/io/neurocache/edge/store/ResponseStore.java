@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Responses in a {@link Slab}, with an eviction policy that frees space.
@@ -146,13 +147,13 @@ public final class ResponseStore implements AutoCloseable {
     public void served(long handle) {
         slab.touch(handle);
         int id = slab.id(handle);
-        evictor.policy().hit(id);
+        evictor.policy.hit(id);
         uses.record(id);
     }
 
     /** Records a hit for the eviction policy only. */
     public void touched(long handle) {
-        evictor.policy().hit(slab.id(handle));
+        evictor.policy.hit(slab.id(handle));
     }
 
     /**
@@ -164,8 +165,7 @@ public final class ResponseStore implements AutoCloseable {
      * @param cost of fetches from its origins
      */
     public boolean admits(byte[] key, long bytes, long fetchNanos, OriginCost cost) {
-        boolean isAdmitted =
-                evictor.policy().admit(key, slab.keyHash(key), bytes, fetchNanos, cost);
+        boolean isAdmitted = evictor.policy.admit(key, slab.keyHash(key), bytes, fetchNanos, cost);
         if (isAdmitted) {
             evictor.makeRoom(slab, bytes);
         }
@@ -175,6 +175,11 @@ public final class ResponseStore implements AutoCloseable {
     /** Returns the recent hits. */
     public UsageBuffer uses() {
         return uses;
+    }
+
+    /** Returns the head of a referenced object; null if it is a list of variants or not valid. */
+    public @Nullable StoredHead head(long handle) {
+        return StoredHead.read(slab.meta(handle));
     }
 
     /** Returns the length of a response's body in bytes, without its compressed copies. */
@@ -295,15 +300,13 @@ public final class ResponseStore implements AutoCloseable {
         private final EdgeCounters counters;
         private final List<byte[]> foundAside = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
-        private volatile EvictionPolicy policy = new NoPolicy();
+
+        @SuppressWarnings("NullAway.Init") // Set by start, before anything is written to the slab.
+        private volatile EvictionPolicy policy;
 
         Evictor(EvictionListener listener, EdgeCounters counters) {
             this.listener = listener;
             this.counters = counters;
-        }
-
-        EvictionPolicy policy() {
-            return policy;
         }
 
         /** Sets the policy and adds the objects in the slab, the least recently used first. */
@@ -445,29 +448,6 @@ public final class ResponseStore implements AutoCloseable {
                 spared.remove(id);
             }
             policy.removed(id);
-        }
-    }
-
-    /** Used while the slab is being opened, when there is nothing to decide. */
-    private static final class NoPolicy implements EvictionPolicy {
-        @Override
-        public boolean admit(
-                byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
-            return true;
-        }
-
-        @Override
-        public void added(int id, long keyHash, long bytes) {}
-
-        @Override
-        public void hit(int id) {}
-
-        @Override
-        public void removed(int id) {}
-
-        @Override
-        public int victim() {
-            return NONE;
         }
     }
 }

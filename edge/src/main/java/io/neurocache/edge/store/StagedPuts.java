@@ -214,7 +214,7 @@ public final class StagedPuts {
                 return end(staged, Result.LOST);
             }
             try {
-                StoredHead head = StoredHead.read(store.slab().meta(handle));
+                StoredHead head = store.head(handle);
                 if (head == null) {
                     return end(staged, Result.LOST);
                 }

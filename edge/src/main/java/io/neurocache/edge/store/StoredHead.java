@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.rules.ContentCoding;
 import io.neurocache.edge.rules.DictionaryRules;
@@ -313,6 +314,11 @@ public final class StoredHead {
             fields = read;
         }
         return read;
+    }
+
+    /** Returns the status and the {@link #fields}. */
+    public ResponseHead response() {
+        return new ResponseHead(status, fields());
     }
 
     /** Returns the offset of the field lines in the encoded head. */

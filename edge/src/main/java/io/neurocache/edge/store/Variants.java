@@ -10,10 +10,15 @@ import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VariantSet;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.slab.Slab;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stored responses by cache key, route and selecting fields (RFC 9111 §4.1). A lookup never finds
@@ -32,20 +37,20 @@ public final class Variants {
 
     private static final int STRIPES = 64;
 
+    /** The first byte of a list's metadata. Stored heads start with another one. */
+    private static final byte LIST = 2;
+
     private final ResponseStore store;
-    private final VariantLists lists;
+    private final int maxVariants;
     private final EdgeEnvironment environment;
-    private final ReentrantLock[] stripes = new ReentrantLock[STRIPES];
+    private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
 
     private final KeyChanges changes = new KeyChanges();
 
     Variants(ResponseStore store, int maxVariants, EdgeEnvironment environment) {
         this.store = store;
-        this.lists = new VariantLists(store, maxVariants);
+        this.maxVariants = Math.min(maxVariants, VariantSet.MAX_VARIANTS);
         this.environment = environment;
-        for (int i = 0; i < STRIPES; i++) {
-            stripes[i] = new ReentrantLock();
-        }
     }
 
     /**
@@ -85,7 +90,25 @@ public final class Variants {
      * @param route the identity of its route, 0 if it has none; or {@link VariantSet#ANY_ROUTE}
      */
     public long acquire(String cacheKey, long route, Fields request) {
-        return lists.acquire(CacheKey.bytes(cacheKey), route, request);
+        byte[] key = CacheKey.bytes(cacheKey);
+        long handle = store.acquireIntact(key);
+        if (handle == Slab.NONE) {
+            return handle;
+        }
+        MemorySegment meta = store.slab().meta(handle);
+        boolean isList = isList(meta);
+        if (!isList && (route == VariantSet.ANY_ROUTE || StoredHead.isOf(meta, route))) {
+            return handle;
+        }
+        VariantSet.@Nullable Variant chosen = isList ? read(handle).match(route, request) : null;
+        if (chosen != null) {
+            // Using a variant counts as using its list.
+            store.served(handle);
+        }
+        store.slab().release(handle);
+        return chosen == null
+                ? Slab.NONE
+                : store.acquireIntact(StoredKey.ofVariant(key, chosen.variantId()));
     }
 
     /**
@@ -93,28 +116,41 @@ public final class Variants {
      * handle with a reference or {@link Slab#NONE}.
      */
     public long acquireAny(String cacheKey, long route) {
-        return lists.acquireAny(CacheKey.bytes(cacheKey), route);
+        byte[] key = CacheKey.bytes(cacheKey);
+        for (VariantSet.Variant variant : list(key).variants()) {
+            if (variant.isOf(route)) {
+                return store.acquireIntact(StoredKey.ofVariant(key, variant.variantId()));
+            }
+        }
+        return acquire(cacheKey, route, Fields.EMPTY);
     }
 
     /** Returns how many responses are stored under a key, as far as known. */
     public int count(String cacheKey) {
-        return Math.max(1, lists.of(CacheKey.bytes(cacheKey)).variants().size());
+        return Math.max(1, list(CacheKey.bytes(cacheKey)).variants().size());
     }
 
     /** Returns by which fields the responses under a key are selected, as far as known. */
     public VaryKey vary(String cacheKey) {
-        List<VariantSet.Variant> known = lists.of(CacheKey.bytes(cacheKey)).variants();
+        List<VariantSet.Variant> known = list(CacheKey.bytes(cacheKey)).variants();
         return known.isEmpty() ? VaryKey.ANY : known.getFirst().key();
     }
 
     /** Returns whether anything is stored under a key. */
     public boolean exists(byte[] key) {
-        return lists.exists(key);
+
+        long handle = store.acquire(key);
+        if (handle == Slab.NONE) {
+            return false;
+        }
+        store.slab().release(handle);
+        return true;
     }
 
     /** Returns whether an object is a list of variants and not a response. */
     boolean isList(long handle) {
-        return lists.isList(handle);
+
+        return isList(store.slab().meta(handle));
     }
 
     /** Returns the counts of changes by which fetches detect a purge or PUT of their key. */
@@ -129,19 +165,15 @@ public final class Variants {
      * @return a handle with a reference; {@link Slab#NONE} if it was not published
      */
     public long publish(ObjectWriter writer, Placement placement, PurgeGuard purgeGuard) {
-        ReentrantLock lock = lock(placement.cacheKey());
-        lock.lock();
-        try {
+        synchronized (lock(placement.cacheKey())) {
             if (!purgeGuard.isCurrent()) {
                 return Slab.NONE;
             }
             long handle = writer.commit();
             if (handle != Slab.NONE && placement.variantId() != 0) {
-                lists.add(placement, environment.clock().millis());
+                add(placement, environment.clock().millis());
             }
             return handle;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -152,12 +184,8 @@ public final class Variants {
      */
     public long renew(long handle, byte[] meta, String cacheKey, PurgeGuard purgeGuard) {
         // Under the lock, so that a purge of the key finds the old object or the new one.
-        ReentrantLock lock = lock(cacheKey);
-        lock.lock();
-        try {
+        synchronized (lock(cacheKey)) {
             return purgeGuard.isCurrent() ? store.slab().replaceMeta(handle, meta) : Slab.NONE;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -170,10 +198,8 @@ public final class Variants {
      */
     public boolean replace(
             long handle, String cacheKey, ActivePurges activePurges, LongSupplier publish) {
-        ReentrantLock lock = lock(cacheKey);
-        lock.lock();
-        try {
-            StoredHead head = StoredHead.read(store.slab().meta(handle));
+        synchronized (lock(cacheKey)) {
+            StoredHead head = store.head(handle);
             if (head == null
                     || head.verdict(activePurges, cacheKey) != Verdict.CURRENT
                     || !store.isCurrent(handle)) {
@@ -185,8 +211,6 @@ public final class Variants {
             }
             store.slab().release(replaced);
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -199,17 +223,13 @@ public final class Variants {
         if (stale.equals(head.freshness())) {
             return true;
         }
-        ReentrantLock lock = lock(cacheKey);
-        lock.lock();
-        try {
+        synchronized (lock(cacheKey)) {
             long renewed = store.slab().replaceMeta(handle, head.withIndex(stale, index));
             if (renewed == Slab.NONE) {
                 return false;
             }
             store.slab().release(renewed);
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -218,12 +238,10 @@ public final class Variants {
      * checked against all purges that are active now.
      */
     void awaitPublishers() {
-        for (ReentrantLock stripe : stripes) {
-            stripe.lock();
-            try {
-                Check.invariant(stripe.getHoldCount() == 1, "a publisher would wait for itself");
-            } finally {
-                stripe.unlock();
+        for (Object stripe : stripes) {
+            Check.invariant(!Thread.holdsLock(stripe), "a publisher would wait for itself");
+            synchronized (stripe) {
+                // Getting the lock is all that is needed.
             }
         }
     }
@@ -239,13 +257,13 @@ public final class Variants {
      */
     StagedPuts.Result put(long staged, byte[] meta, String cacheKey, BooleanSupplier isCurrent) {
         byte[] key = CacheKey.bytes(cacheKey);
-        ReentrantLock lock = lock(cacheKey);
-        lock.lock();
-        try {
+        synchronized (lock(cacheKey)) {
             if (!isCurrent.getAsBoolean() || hasUploadAfter(key, StoredHead.of(meta).asOfIndex())) {
                 return StagedPuts.Result.SUPERSEDED;
             }
-            lists.removeVariants(key);
+
+            list(key).variants().forEach(variant -> remove(key, variant));
+
             long handle = store.slab().rename(staged, key, meta);
             if (handle == Slab.NONE) {
                 return StagedPuts.Result.STAGED;
@@ -253,8 +271,6 @@ public final class Variants {
             changes.changed(cacheKey);
             store.slab().release(handle);
             return StagedPuts.Result.PUBLISHED;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -264,7 +280,7 @@ public final class Variants {
         if (handle == Slab.NONE) {
             return false;
         }
-        StoredHead head = StoredHead.read(store.slab().meta(handle));
+        StoredHead head = store.head(handle);
         boolean isLater =
                 head != null
                         && head.provenance() == StoredHead.Provenance.UPLOAD
@@ -273,7 +289,7 @@ public final class Variants {
         return isLater;
     }
 
-    private ReentrantLock lock(String cacheKey) {
+    private Object lock(String cacheKey) {
         return stripes[cacheKey.hashCode() & (STRIPES - 1)];
     }
 
@@ -298,10 +314,8 @@ public final class Variants {
 
     private boolean purgeOne(String cacheKey, long index) {
         byte[] key = CacheKey.bytes(cacheKey);
-        ReentrantLock lock = lock(cacheKey);
-        lock.lock();
-        try {
-            boolean isRemoved = lists.removeOlder(key, index);
+        synchronized (lock(cacheKey)) {
+            boolean isRemoved = removeOlder(key, index);
             // After the removal: a fetch that does not see this change sees that the object is
             // gone.
             changes.changed(cacheKey);
@@ -309,19 +323,117 @@ public final class Variants {
                 store.removedKeys().purged(store.slab().keyHash(key));
             }
             return isRemoved;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Removes variants from a list that are no longer stored, and the list if it is empty. */
     void prune(byte[] key) {
-        ReentrantLock lock = lock(CacheKey.text(key));
-        lock.lock();
-        try {
-            lists.prune(key);
-        } finally {
-            lock.unlock();
+        synchronized (lock(CacheKey.text(key))) {
+            long handle = store.acquire(key);
+            if (handle == Slab.NONE) {
+                return;
+            }
+            if (isList(handle)) {
+                // No object is older than the start of the log, so only missing variants are
+                // removed.
+                removeOlder(key, read(handle), Long.MIN_VALUE);
+            }
+            store.slab().release(handle);
         }
+    }
+
+    // ---- Lists. Changes require the lock of the key.
+
+    private static boolean isList(MemorySegment meta) {
+        return meta.byteSize() > 0 && meta.get(ValueLayout.JAVA_BYTE, 0) == LIST;
+    }
+
+    private VariantSet read(long handle) {
+        byte[] meta = store.slab().meta(handle).asSlice(1).toArray(ValueLayout.JAVA_BYTE);
+        // An unreadable list counts as empty: the next response replaces it.
+        return Objects.requireNonNullElse(VariantSet.decode(meta), VariantSet.EMPTY);
+    }
+
+    /** Returns the list under a key; empty if the key has no list. */
+    private VariantSet list(byte[] key) {
+        long handle = store.acquire(key);
+        if (handle == Slab.NONE) {
+            return VariantSet.EMPTY;
+        }
+        VariantSet set = isList(handle) ? read(handle) : VariantSet.EMPTY;
+        store.slab().release(handle);
+        return set;
+    }
+
+    /** Adds a committed response to the list of its key. */
+    private void add(Placement placement, long nowMillis) {
+        byte[] key = CacheKey.bytes(placement.cacheKey());
+        VariantSet.Variant added =
+                new VariantSet.Variant(
+                        placement.vary(), placement.route(), placement.variantId(), nowMillis);
+        VariantSet.Addition addition = list(key).with(added);
+        addition.dropped().forEach(old -> remove(key, old));
+        VariantSet set = addition.set();
+        while (set.variants().size() > maxVariants) {
+            VariantSet.Variant oldest = set.variants().getLast();
+            remove(key, oldest);
+            set = set.without(oldest.variantId());
+        }
+        write(key, set);
+    }
+
+    private void write(byte[] key, VariantSet set) {
+        byte[] encoded = set.encode();
+        byte[] meta = ByteBuffer.allocate(1 + encoded.length).put(LIST).put(encoded).array();
+        ObjectWriter writer = store.writer(key, meta, 0);
+        long handle = writer.commit();
+        if (handle != Slab.NONE) {
+            store.slab().release(handle);
+        }
+    }
+
+    private void remove(byte[] key, VariantSet.Variant variant) {
+        store.slab().remove(StoredKey.ofVariant(key, variant.variantId()));
+    }
+
+    /** Removes what is stored under a key as of before an index. Returns whether there was any. */
+    private boolean removeOlder(byte[] key, long index) {
+        long handle = store.acquire(key);
+        if (handle == Slab.NONE) {
+            return false;
+        }
+        boolean removed =
+                isList(handle)
+                        ? removeOlder(key, read(handle), index)
+                        : isOlder(handle, index) && store.slab().remove(handle);
+        store.slab().release(handle);
+        return removed;
+    }
+
+    private boolean isOlder(long handle, long index) {
+        StoredHead head = store.head(handle);
+        return head == null || head.asOfIndex() < index;
+    }
+
+    private boolean removeOlder(byte[] key, VariantSet set, long index) {
+        boolean removed = false;
+        VariantSet kept = set;
+        for (VariantSet.Variant variant : set.variants()) {
+            long handle = store.acquire(StoredKey.ofVariant(key, variant.variantId()));
+            boolean lives = handle != Slab.NONE;
+            if (!lives || isOlder(handle, index)) {
+                kept = kept.without(variant.variantId());
+                removed |= lives && store.slab().remove(handle);
+            }
+            if (lives) {
+                store.slab().release(handle);
+            }
+        }
+        if (kept.variants().isEmpty()) {
+            store.slab().remove(key);
+        } else if (kept.variants().size() < set.variants().size()) {
+            write(key, kept);
+        }
+        return removed;
     }
 }

@@ -2,12 +2,9 @@ package io.neurocache.edge.tls;
 
 import io.neurocache.base.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secret by which an edge proves to its peers that a request comes from it. It is only sent to
@@ -29,13 +26,8 @@ public record PeerKey(String text) {
             throw new IllegalArgumentException(
                     "the " + key.getAlgorithm() + " key has no encoding");
         }
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(encoded, "HmacSHA256"));
-            return new PeerKey(Base64.getEncoder().encodeToString(mac.doFinal(CONTEXT)));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("every Java platform must have HmacSHA256", e);
-        }
+        return new PeerKey(
+                Base64.getEncoder().encodeToString(Sha256.newMac(encoded).doFinal(CONTEXT)));
     }
 
     /** Returns the hash by which peers recognize the secret. */

@@ -15,17 +15,18 @@ import java.util.stream.Stream;
 /**
  * The edges of the cluster. Selects the one that fetches an object from its origin for all of them
  * by rendezvous hashing: each edge has a weight for each key, and the highest wins. So a membership
- * change only affects the keys of edges that join or leave. Immutable.
+ * change only affects the keys of edges that join or leave.
+ *
+ * @param self the id of this edge
+ * @param others the edges that objects may be fetched from
+ * @param keys those of all edges that may send requests, which includes drained ones
+ * @param clusterId the ID that all edges of the cluster share; 0 if it is unknown
+ * @param drained the edges that are out of service. They only get requests for uploads
  */
-public final class PeerSet {
+public record PeerSet(
+        int self, List<Peer> others, Set<KeyFingerprint> keys, long clusterId, List<Peer> drained) {
     /** A set without peers. */
     public static final PeerSet ALONE = new PeerSet(1, List.of());
-
-    private final int self;
-    private final List<Peer> others;
-    private final Set<KeyFingerprint> keys;
-    private final long clusterId;
-    private final List<Peer> drained;
 
     /**
      * A peer.
@@ -34,55 +35,22 @@ public final class PeerSet {
      */
     public record Peer(int member, PeerAddress address) {}
 
-    /**
-     * Creates a set.
-     *
-     * @param self the id of this edge
-     * @param others the edges that objects may be fetched from
-     */
+    /** Creates a set of edges that are all in service, in a cluster whose ID is unknown. */
     public PeerSet(int self, List<Peer> others) {
         this(
                 self,
                 others,
                 others.stream()
                         .flatMap(peer -> peer.address().accepted().stream())
-                        .collect(Collectors.toUnmodifiableSet()));
+                        .collect(Collectors.toSet()),
+                0,
+                List.of());
     }
 
-    /**
-     * Creates a set.
-     *
-     * @param self the id of this edge
-     * @param others the edges that objects may be fetched from
-     * @param keys those of all edges that may send requests, which includes drained ones
-     */
-    public PeerSet(int self, List<Peer> others, Set<KeyFingerprint> keys) {
-        this(self, others, keys, 0, List.of());
-    }
-
-    private PeerSet(
-            int self,
-            List<Peer> others,
-            Set<KeyFingerprint> keys,
-            long clusterId,
-            List<Peer> drained) {
-        this.drained = List.copyOf(drained);
-        this.self = self;
-        this.clusterId = clusterId;
-        this.others = others.stream().filter(peer -> peer.member() != self).toList();
-        this.keys = Set.copyOf(keys);
-    }
-
-    /** Returns a copy with the ID that all edges of the cluster share; 0 if it is unknown. */
-    public PeerSet withClusterId(long id) {
-        return new PeerSet(self, others, keys, id, drained);
-    }
-
-    /**
-     * Returns a copy with the edges that are out of service. They only get requests for uploads.
-     */
-    public PeerSet withDrained(List<Peer> edges) {
-        return new PeerSet(self, others, keys, clusterId, edges);
+    public PeerSet {
+        others = others.stream().filter(peer -> peer.member() != self).toList();
+        keys = Set.copyOf(keys);
+        drained = List.copyOf(drained);
     }
 
     /** Returns the other edges, including the drained ones. */
@@ -100,23 +68,9 @@ public final class PeerSet {
                 .toList();
     }
 
-    long clusterId() {
-        return clusterId;
-    }
-
     /** Returns whether a key identifies an edge of the cluster. */
     boolean accepts(PeerKey key) {
         return keys.contains(key.fingerprint());
-    }
-
-    /** Returns the id of this edge. */
-    public int self() {
-        return self;
-    }
-
-    /** Returns the other edges. */
-    public List<Peer> others() {
-        return others;
     }
 
     /**

@@ -54,11 +54,11 @@ final class PeerUpstream implements Upstream {
 
     @Override
     public OriginCall start(RequestHead request, OriginListener listener) {
-        call.selector().counters().peerCalls.increment();
+        call.selector.counters.peerCalls.increment();
         RequestHead part = UpstreamRequestBuilder.withRange(peerRequest, request.fields());
         Attempt attempt = new Attempt(listener);
-        return attempt.begin(
-                call.selector().peers().fetch(call.loop(), peer.address(), part, attempt));
+        attempt.delegate = call.selector.peers.fetch(call.loop, peer.address(), part, attempt);
+        return attempt;
     }
 
     @Override
@@ -77,11 +77,6 @@ final class PeerUpstream implements Upstream {
 
         Attempt(OriginListener listener) {
             this.listener = listener;
-        }
-
-        OriginCall begin(OriginCall begun) {
-            delegate = begun;
-            return this;
         }
 
         private OriginCall delegate() {
@@ -126,7 +121,7 @@ final class PeerUpstream implements Upstream {
             HeldBody body = held;
             held = null;
             if (body != null) {
-                call.selector().bufferBudget().release(body.length);
+                call.selector.bufferBudget.release(body.length);
             }
             return body;
         }
@@ -143,7 +138,7 @@ final class PeerUpstream implements Upstream {
             boolean counts =
                     info != null
                             && info.member() == peer.member()
-                            && call.selector().isCurrent(call.key(), info, head.fields());
+                            && call.selector.isCurrent(call.request.key(), info, head.fields());
             if (info == null || !counts) {
                 accepted = null;
                 listener.head(head, bodyLength);
@@ -155,7 +150,7 @@ final class PeerUpstream implements Upstream {
                     && head.status() != 206
                     && bodyLength >= 0
                     && bodyLength <= MAX_BUFFERED_BYTES
-                    && call.selector().bufferBudget().reserve(bodyLength)) {
+                    && call.selector.bufferBudget.reserve(bodyLength)) {
                 held = new HeldBody(passed, bodyLength, info);
             } else {
                 passHead(passed, bodyLength, info);
@@ -192,11 +187,11 @@ final class PeerUpstream implements Upstream {
                 listener.end(withoutPeerField(trailers));
             } else if (body.isVerified()) {
                 passHead(body.head, body.length, body.info);
-                body.takePieces().forEach(listener::data);
+                body.pieces.forEach(listener::data);
                 listener.end(trailers);
             } else {
                 body.release();
-                call.selector().counters().peerMismatches.increment();
+                call.selector.counters.peerMismatches.increment();
                 listener.failed(
                         new OriginFailure(
                                 OriginFailure.Kind.MALFORMED,
@@ -208,7 +203,7 @@ final class PeerUpstream implements Upstream {
         @Override
         public void failed(OriginFailure failure) {
             drop();
-            call.selector().counters().peerFailures.increment();
+            call.selector.counters.peerFailures.increment();
             listener.failed(failure);
         }
     }
@@ -248,16 +243,8 @@ final class PeerUpstream implements Upstream {
             return bytes == length && (int) crc.getValue() == info.checksum().getAsInt();
         }
 
-        /** Returns the buffers in order; ownership passes. */
-        List<ByteBuf> takePieces() {
-            List<ByteBuf> taken = List.copyOf(pieces);
-            pieces.clear();
-            return taken;
-        }
-
         void release() {
             pieces.forEach(ByteBuf::release);
-            pieces.clear();
         }
     }
 }

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,6 @@ public final class ResumingCall implements BodylessCall {
 
     private boolean paused;
     private boolean waitsForClient;
-    private boolean over;
 
     private ResumingCall(List<Upstream> sources, RequestHead request, OriginListener listener) {
         this.sources = sources.iterator();
@@ -120,7 +120,6 @@ public final class ResumingCall implements BodylessCall {
                                 "cannot send the request: " + rejected.getMessage());
             }
         }
-        over = true;
         current = null;
         listener.failed(interruption == null ? last : notContinued(interruption, last));
     }
@@ -167,7 +166,6 @@ public final class ResumingCall implements BodylessCall {
             if (known != null && known.isIdentified()) {
                 next(failure);
             } else {
-                over = true;
                 current = null;
                 listener.failed(failure);
             }
@@ -175,7 +173,6 @@ public final class ResumingCall implements BodylessCall {
     }
 
     private void complete(Fields trailers) {
-        over = true;
         current = null;
         listener.end(trailers);
     }
@@ -183,27 +180,24 @@ public final class ResumingCall implements BodylessCall {
     @Override
     public void pause() {
         paused = true;
-        Attempt busy = current;
-        if (busy != null && busy.call != null) {
-            busy.call.pause();
-        }
+        withCall(OriginCall::pause);
     }
 
     @Override
     public void resume() {
         paused = false;
-        Attempt busy = current;
-        if (busy != null && busy.call != null) {
-            busy.call.resume();
-        }
+        withCall(OriginCall::resume);
     }
 
     @Override
     public void waitForClient() {
         waitsForClient = true;
-        Attempt busy = current;
-        if (busy != null && busy.call != null) {
-            busy.call.waitForClient();
+        withCall(OriginCall::waitForClient);
+    }
+
+    private void withCall(Consumer<OriginCall> action) {
+        if (current != null && current.call != null) {
+            action.accept(current.call);
         }
     }
 
@@ -216,7 +210,6 @@ public final class ResumingCall implements BodylessCall {
     @Override
     public void cancel() {
         Attempt busy = current;
-        over = true;
         current = null;
         if (busy != null) {
             busy.cancel();
@@ -235,7 +228,7 @@ public final class ResumingCall implements BodylessCall {
         }
 
         private boolean isCurrent() {
-            return !over && current == this;
+            return current == this;
         }
 
         void cancel() {

@@ -31,9 +31,9 @@ public final class UpstreamCall implements BodylessCall {
      */
     private static final long LOCATE_MILLIS = 50;
 
-    private final UpstreamSelector upstreamSelector;
-    private final EventLoop loop;
-    private final FetchRequest fetchRequest;
+    final UpstreamSelector selector;
+    final EventLoop loop;
+    final FetchRequest request;
     private final DigestVerifier listener;
     private @Nullable OriginCall call;
     private @Nullable PeerResponseInfo peerInfo;
@@ -43,15 +43,14 @@ public final class UpstreamCall implements BodylessCall {
     private boolean over;
 
     UpstreamCall(
-            UpstreamSelector upstreamSelector,
+            UpstreamSelector selector,
             EventLoop loop,
-            FetchRequest fetchRequest,
+            FetchRequest request,
             OriginListener listener) {
-        this.upstreamSelector = upstreamSelector;
+        this.selector = selector;
         this.loop = loop;
-        this.fetchRequest = fetchRequest;
-        this.listener =
-                new DigestVerifier(fetchRequest.toOrigin().method(), fetchRequest.key(), listener);
+        this.request = request;
+        this.listener = new DigestVerifier(request.toOrigin().method(), request.key(), listener);
     }
 
     /** Returns the peer field of the response; null if it came from the origin. */
@@ -64,58 +63,44 @@ public final class UpstreamCall implements BodylessCall {
         return isForUpload;
     }
 
-    UpstreamSelector selector() {
-        return upstreamSelector;
-    }
-
-    EventLoop loop() {
-        return loop;
-    }
-
-    String key() {
-        return fetchRequest.key();
-    }
-
     /** Records the peer field of the peer that sends the response, or continues it. */
     void setPeerInfo(PeerResponseInfo info) {
         if (peerInfo == null) {
             peerInfo = info;
         }
-        listener.expectFromPeer(info.checksum(), upstreamSelector.counters().peerMismatches);
+        listener.expectFromPeer(info.checksum(), selector.counters.peerMismatches);
     }
 
     /** Looks up the object in the catalog, and continues with or without a result. */
     void locate() {
         Future<?> timer =
-                CacheKey.isPage(key())
+                CacheKey.isPage(request.key())
                         ? loop.schedule(() -> located(null), LOCATE_MILLIS, TimeUnit.MILLISECONDS)
                         : loop.newPromise();
-        upstreamSelector
-                .objects()
-                .locate(
-                        List.of(fetchRequest.key()),
-                        found -> {
-                            Known known = found.isEmpty() ? null : found.getFirst();
-                            try {
-                                loop.execute(() -> {
-                                    timer.cancel(false);
-                                    located(known);
-                                });
-                            } catch (RejectedExecutionException closed) {
-                                // The edge was closed, and all requests with it.
-                                return;
-                            }
+        selector.objects.locate(
+                List.of(request.key()),
+                found -> {
+                    Known known = found.isEmpty() ? null : found.getFirst();
+                    try {
+                        loop.execute(() -> {
+                            timer.cancel(false);
+                            located(known);
                         });
+                    } catch (RejectedExecutionException closed) {
+                        // The edge was closed, and all requests with it.
+                        return;
+                    }
+                });
     }
 
     private void located(@Nullable Known known) {
         if (!isLocated && !over) {
             isLocated = true;
-            isForUpload = known != null && upstreamSelector.isUpload(known);
+            isForUpload = known != null && selector.isUpload(known);
             start(
                     known != null && isForUpload
-                            ? upstreamSelector.holdersOf(this, known)
-                            : upstreamSelector.sources(this, fetchRequest, known));
+                            ? selector.holdersOf(this, known)
+                            : selector.sources(this, known));
         }
     }
 
@@ -129,14 +114,14 @@ public final class UpstreamCall implements BodylessCall {
             listener.failed(
                     new OriginFailure(
                             OriginFailure.Kind.ABSENT,
-                            fetchRequest.key(),
+                            request.key(),
                             "no peer is known to have it"));
             return;
         }
-        RequestHead toPeers = fetchRequest.toPeers();
-        RequestHead request = toPeers == null ? fetchRequest.toOrigin() : toPeers;
+        RequestHead toPeers = request.toPeers();
+        RequestHead first = toPeers == null ? request.toOrigin() : toPeers;
         try {
-            OriginCall started = ResumingCall.start(sources, request, listener);
+            OriginCall started = ResumingCall.start(sources, first, listener);
             call = started;
             if (paused) {
                 started.pause();

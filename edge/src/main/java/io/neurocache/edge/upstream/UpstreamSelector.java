@@ -49,7 +49,7 @@ public final class UpstreamSelector {
 
     private static final long MAX_HELD_BYTES = 8L << 20;
 
-    private final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
+    final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
 
     private final UpstreamRequestBuilder requests = new UpstreamRequestBuilder(this::pseudonym);
 
@@ -57,10 +57,10 @@ public final class UpstreamSelector {
     private final int ownId;
 
     private final OriginClient origins;
-    private final PeerClient peers;
-    private final ObjectCatalog objects;
+    final PeerClient peers;
+    final ObjectCatalog objects;
     private final Cluster cluster;
-    private final EdgeCounters counters;
+    final EdgeCounters counters;
     private final EdgeClock clock;
     private volatile PeerSet peerSet = PeerSet.ALONE;
     private volatile PeerKey ownKey = PeerKey.NONE;
@@ -151,7 +151,7 @@ public final class UpstreamSelector {
         UpstreamCall call = new UpstreamCall(this, loop, fetchRequest, listener);
         if (CacheKey.isPage(fetchRequest.key())
                 && (fetchRequest.toPeers() == null || peerSet.others().isEmpty())) {
-            loop.execute(() -> call.start(sources(call, fetchRequest, null)));
+            loop.execute(() -> call.start(sources(call, null)));
         } else {
             call.locate();
         }
@@ -200,25 +200,13 @@ public final class UpstreamSelector {
                 .toList();
     }
 
-    /** Returns the budget for buffered bodies. */
-    BufferBudget bufferBudget() {
-        return bufferBudget;
-    }
-
-    ObjectCatalog objects() {
-        return objects;
-    }
-
-    EdgeCounters counters() {
-        return counters;
-    }
-
     /**
      * Returns the upstreams in the order to try them.
      *
      * @param known which peers have the object; null if unknown
      */
-    List<Upstream> sources(UpstreamCall call, FetchRequest fetchRequest, @Nullable Known known) {
+    List<Upstream> sources(UpstreamCall call, @Nullable Known known) {
+        FetchRequest fetchRequest = call.request;
         List<Upstream> sources = new ArrayList<>(4);
         RequestHead toPeers = fetchRequest.toPeers();
         OriginGroup group = fetchRequest.origins();
@@ -251,13 +239,7 @@ public final class UpstreamSelector {
                                     UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch))));
         }
         if (group != null) {
-            sources.add(
-                    new OriginUpstream(
-                            this,
-                            call.loop(),
-                            group,
-                            fetchRequest.toOrigin(),
-                            fetchRequest.caller()));
+            sources.add(new OriginUpstream(call, group));
         }
         return sources;
     }
@@ -274,10 +256,6 @@ public final class UpstreamSelector {
             }
         }
         return peers.order(byAddress.keySet()).stream().map(byAddress::get);
-    }
-
-    PeerClient peers() {
-        return peers;
     }
 
     public OriginClient origins() {

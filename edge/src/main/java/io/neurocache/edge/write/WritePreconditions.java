@@ -42,15 +42,11 @@ final class WritePreconditions {
         if (handle == Slab.NONE) {
             return holdsFor(null);
         }
-        StoredHead head = StoredHead.read(shared.store().slab().meta(handle));
+        StoredHead head = shared.store().head(handle);
         boolean isStored =
                 head != null
                         && head.verdict(shared.cluster().activePurges(), key) != Verdict.PURGED;
-        boolean holds =
-                holdsFor(
-                        head == null || !isStored
-                                ? null
-                                : new ResponseHead(head.status(), head.fields()));
+        boolean holds = holdsFor(head == null || !isStored ? null : head.response());
         shared.store().slab().release(handle);
         return holds;
     }

@@ -75,7 +75,7 @@ class PeersIT {
             peers.add(new PeerSet.Peer(member, edge(member).peerAddress()));
         }
         for (int member = 1; member <= EDGES; member++) {
-            edge(member).edge().replacePeers(new PeerSet(member, peers).withClusterId(7));
+            edge(member).edge().replacePeers(inCluster(member, peers));
         }
     }
 
@@ -203,7 +203,7 @@ class PeersIT {
             edge(1 + page % EDGES).ask("GET", "example.com", "/site/" + page, fields);
         }
         assertTrue(rigs.stream().anyMatch(rig -> rig.edge().counters().peerFills.sum() > 0));
-        edge(1).edge().replacePeers(PeerSet.ALONE.withClusterId(7));
+        edge(1).edge().replacePeers(inCluster(1, List.of()));
         edge(1).ask("GET", "example.com", "/site/alone", fields);
 
         Conversation.Request alone = origin.requests().getLast();
@@ -561,5 +561,9 @@ class PeersIT {
                         .statusCode());
         assertEquals(
                 null, origin.requests().getFirst().field("NeuroCache-Peer"), "not for origins");
+    }
+
+    private static PeerSet inCluster(int member, List<PeerSet.Peer> peers) {
+        return new PeerSet(member, peers, new PeerSet(member, peers).keys(), 7, List.of());
     }
 }

@@ -80,8 +80,11 @@ class LinearParsersTest {
         parsers.put(
                 "If-None-Match",
                 text ->
-                        EntityTags.anyWeakMatch(
-                                Fields.of("If-None-Match", text), "If-None-Match", "\"b\""));
+                        EntityTags.anyMatch(
+                                Fields.of("If-None-Match", text),
+                                "If-None-Match",
+                                "\"b\"",
+                                EntityTags::weakMatch));
         parsers.put("If-Match", CompressionRules::ofOrigin);
         parsers.put(
                 "Cache-Tag",

@@ -7,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.rules.StaleIfError.ForwardError;
-import io.neurocache.edge.rules.StaleIfError.Generate;
-import io.neurocache.edge.rules.StaleIfError.Kind;
-import io.neurocache.edge.rules.StaleIfError.ServeStale;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,13 +18,9 @@ class Rfc5861Test {
     private static final ReusePolicy HOUR =
             new ReusePolicy(3600, 0, ReusePolicy.ClientDirectives.HONOR);
 
-    private static StaleIfError after10(Kind kind, String response, ReusePolicy policy) {
-        return StaleIfError.decide(
-                kind,
-                CacheControl.Request.NONE,
-                freshness("Cache-Control", response),
-                after(10),
-                policy);
+    private static boolean after10(StaleIfError kind, String response, ReusePolicy policy) {
+        return kind.mayServe(
+                CacheControl.Request.NONE, freshness("Cache-Control", response), after(10), policy);
     }
 
     @Test
@@ -45,41 +37,38 @@ class Rfc5861Test {
     @Test
     @DisplayName("§4: the stale response may be used until its window ends")
     void withinTheWindow() {
-        for (Kind kind : Kind.values()) {
-            assertEquals(
-                    new ServeStale(),
-                    after10(kind, "max-age=5, stale-if-error=6", ReusePolicy.DEFAULT));
+        for (StaleIfError kind : StaleIfError.values()) {
+            assertTrue(after10(kind, "max-age=5, stale-if-error=6", ReusePolicy.DEFAULT));
         }
-        assertEquals(
-                new ForwardError(),
-                after10(Kind.ERROR_RESPONSE, "max-age=5, stale-if-error=5", ReusePolicy.DEFAULT));
+        assertFalse(
+                after10(
+                        StaleIfError.ERROR_RESPONSE,
+                        "max-age=5, stale-if-error=5",
+                        ReusePolicy.DEFAULT));
     }
 
     @Test
     void withoutWindowTheErrorIsForwarded() {
-        assertEquals(
-                new ForwardError(), after10(Kind.ERROR_RESPONSE, "max-age=5", ReusePolicy.DEFAULT));
-        assertEquals(new Generate(502), after10(Kind.BROKEN, "max-age=5", ReusePolicy.DEFAULT));
-        assertEquals(new Generate(504), after10(Kind.TIMEOUT, "max-age=5", ReusePolicy.DEFAULT));
-        assertEquals(new Generate(503), after10(Kind.OVERLOADED, "max-age=5", ReusePolicy.DEFAULT));
-        assertEquals(new ForwardError(), StaleIfError.decide(Kind.ERROR_RESPONSE));
+        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "max-age=5", ReusePolicy.DEFAULT));
+        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5", ReusePolicy.DEFAULT));
+        assertEquals(502, StaleIfError.errorStatus(502, freshness("Cache-Control", "max-age=5")));
     }
 
     @Test
     void theRoutesSettingAppliesUnlessTheResponseHasOne() {
-        assertEquals(new ServeStale(), after10(Kind.BROKEN, "max-age=5", HOUR));
-        assertEquals(new Generate(502), after10(Kind.BROKEN, "max-age=5, stale-if-error=1", HOUR));
+        assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=5", HOUR));
+        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5, stale-if-error=1", HOUR));
     }
 
     @Test
     @DisplayName("RFC 9111 §4.2.4: a disconnected cache may serve stale without anybody's word")
     void disconnected() {
         ReusePolicy hour = new ReusePolicy(0, 3600, ReusePolicy.ClientDirectives.IGNORE);
-        assertEquals(new ServeStale(), after10(Kind.BROKEN, "max-age=5", hour));
-        assertEquals(new ServeStale(), after10(Kind.TIMEOUT, "max-age=5", hour));
-        assertEquals(new ForwardError(), after10(Kind.ERROR_RESPONSE, "max-age=5", hour));
-        assertEquals(new Generate(502), after10(Kind.BROKEN, "max-age=5, stale-if-error=1", hour));
-        assertEquals(new Generate(504), after10(Kind.BROKEN, "max-age=5, must-revalidate", hour));
+        assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=5", hour));
+
+        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "max-age=5", hour));
+        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5, stale-if-error=1", hour));
+        assertFalse(after10(StaleIfError.NO_RESPONSE, "max-age=5, must-revalidate", hour));
     }
 
     @ParameterizedTest
@@ -87,8 +76,9 @@ class Rfc5861Test {
     @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "no-cache", "s-maxage=2"})
     void prohibited(String directive) {
         String response = "max-age=2, stale-if-error=60, " + directive;
-        assertEquals(new Generate(504), after10(Kind.BROKEN, response, HOUR));
-        assertEquals(new ForwardError(), after10(Kind.ERROR_RESPONSE, response, HOUR));
+        assertFalse(after10(StaleIfError.NO_RESPONSE, response, HOUR));
+        assertEquals(504, StaleIfError.errorStatus(502, freshness("Cache-Control", response)));
+        assertFalse(after10(StaleIfError.ERROR_RESPONSE, response, HOUR));
     }
 
     @Test
@@ -97,13 +87,11 @@ class Rfc5861Test {
         CacheControl.Request tolerant =
                 CacheControl.ofRequest(Fields.of("Cache-Control", "stale-if-error=60"));
         Freshness stored = freshness("Cache-Control", "max-age=5");
-        assertEquals(
-                new ServeStale(),
-                StaleIfError.decide(Kind.BROKEN, tolerant, stored, after(10), ReusePolicy.DEFAULT));
-        assertEquals(
-                new Generate(502),
-                StaleIfError.decide(
-                        Kind.BROKEN,
+        assertTrue(
+                StaleIfError.NO_RESPONSE.mayServe(
+                        tolerant, stored, after(10), ReusePolicy.DEFAULT));
+        assertFalse(
+                StaleIfError.NO_RESPONSE.mayServe(
                         tolerant,
                         stored,
                         after(10),
@@ -112,6 +100,6 @@ class Rfc5861Test {
 
     @Test
     void aFreshResponseMayBeServedDespiteRequestNoCache() {
-        assertEquals(new ServeStale(), after10(Kind.BROKEN, "max-age=60", HOUR));
+        assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=60", HOUR));
     }
 }

@@ -219,7 +219,7 @@ public final class EdgeRig implements AutoCloseable {
 
     static String expectPeer(EdgeCore edge, long routeIdentity) {
         PeerKey key = CERTIFICATE.peerKey();
-        edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint())));
+        edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint()), 0, List.of()));
         return PeerRequestInfo.NAME
                 + ": "
                 + new PeerRequestInfo(2, 0, routeIdentity, true, key.text()).fieldValue();

@@ -168,8 +168,12 @@ class UploadCopiesIT {
         Peer drained = peers.getFirst();
         edge(2).edge()
                 .replacePeers(
-                        new PeerSet(2, List.of(), Set.copyOf(drained.address().accepted()))
-                                .withDrained(List.of(drained)));
+                        new PeerSet(
+                                2,
+                                List.of(),
+                                Set.copyOf(drained.address().accepted()),
+                                0,
+                                List.of(drained)));
 
         assertEquals("2", copies(edge(1).send("PUT", PATH, "new")));
     }

@@ -145,8 +145,7 @@ public final class EdgeMembership {
                         .add(new PeerSet.Peer(each.member(), address));
             }
         }
-        peers.accept(
-                new PeerSet(member, others, keys).withClusterId(clusterId).withDrained(drained));
+        peers.accept(new PeerSet(member, others, keys, clusterId, drained));
     }
 
     private static @Nullable PeerAddress address(EdgeIdentity edge) {

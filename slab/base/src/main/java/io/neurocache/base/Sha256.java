@@ -1,8 +1,11 @@
 package io.neurocache.base;
 
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** SHA-256, which every Java platform has. Stateless; safe from any thread. */
 public final class Sha256 {
@@ -25,5 +28,16 @@ public final class Sha256 {
     /** Returns the hash of a text in UTF-8. */
     public static byte[] of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns an HMAC-SHA256 with a key, which must not be empty. */
+    public static Mac newMac(byte[] key) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, "HmacSHA256"));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError("every Java platform must have HmacSHA256", e);
+        }
     }
 }

@@ -6,7 +6,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
-import java.util.Locale;
+import java.util.Set;
 
 /** Encodes field sections of HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1, RFC 9114 §4.3.1). */
 public final class RequestSection {
@@ -34,13 +34,7 @@ public final class RequestSection {
         section.add(SCHEME, tls ? HTTPS : HTTP);
         section.add(AUTHORITY, new AsciiString(head.authority()));
         section.add(PATH, new AsciiString(head.target()));
-        Fields fields = HopByHop.endToEnd(head.fields());
-        for (int i = 0; i < fields.count(); i++) {
-            String name = fields.name(i).toLowerCase(Locale.ROOT);
-            if (!name.equals("host") && !name.equals("content-length")) {
-                section.add(new AsciiString(name), new AsciiString(Tokens.trim(fields.value(i))));
-            }
-        }
+        addFields(section, head.fields(), Set.of("host", "content-length"));
         if (HopByHop.acceptsTrailers(head.fields())) {
             section.add(TE, TRAILERS);
         }
@@ -53,13 +47,19 @@ public final class RequestSection {
     /** Adds trailers that passed {@link RequestWriter#checkFields} to an empty section. */
     static <H extends Headers<CharSequence, CharSequence, H>> H addTrailers(
             H section, Fields trailers) {
-        Fields fields = HopByHop.endToEnd(trailers);
-        for (int i = 0; i < fields.count(); i++) {
-            String name = fields.name(i).toLowerCase(Locale.ROOT);
-            if (!RequestWriter.NOT_IN_TRAILERS.contains(name)) {
-                section.add(new AsciiString(name), new AsciiString(Tokens.trim(fields.value(i))));
-            }
-        }
+        addFields(section, trailers, RequestWriter.NOT_IN_TRAILERS);
         return section;
+    }
+
+    private static void addFields(
+            Headers<CharSequence, CharSequence, ?> section, Fields fields, Set<String> skipped) {
+        HopByHop.endToEnd(fields)
+                .forEach((name, value) -> {
+                    if (!skipped.contains(Tokens.lower(name))) {
+                        section.add(
+                                new AsciiString(Tokens.lower(name)),
+                                new AsciiString(Tokens.trim(value)));
+                    }
+                });
     }
 }

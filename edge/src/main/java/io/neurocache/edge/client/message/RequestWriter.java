@@ -7,7 +7,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -34,18 +33,6 @@ public final class RequestWriter {
     /** Fields that could change the meaning of the message and are not allowed in trailers. */
     static final Set<String> NOT_IN_TRAILERS =
             Set.of("host", "content-length", "transfer-encoding", "connection", "trailer");
-
-    /** The size of a chunk in hexadecimal digits, and CR LF. */
-    private static final int CHUNK_LINE_BYTES = 10;
-
-    private static final byte[] HTTP_1_1 = ascii(" HTTP/1.1\r\nHost: ");
-    private static final byte[] CRLF = ascii("\r\n");
-    private static final byte[] SEPARATOR = ascii(": ");
-    private static final byte[] CHUNKED = ascii("Transfer-Encoding: chunked\r\n");
-    private static final byte[] LENGTH = ascii("Content-Length: ");
-    private static final byte[] CLOSE = ascii("Connection: close\r\n");
-    private static final byte[] WEB_SOCKET = ascii("Connection: Upgrade\r\nUpgrade: websocket\r\n");
-    private static final byte[] LAST_CHUNK = ascii("0\r\n");
 
     private RequestWriter() {}
 
@@ -84,59 +71,49 @@ public final class RequestWriter {
      */
     public static ByteBuf head(
             ByteBufAllocator allocator, RequestHead head, long bodyLength, boolean keepAlive) {
-        ByteBuf out = allocator.ioBuffer(sizeBytes(head));
-        latin1(out, head.method());
-        out.writeByte(' ');
-        latin1(out, head.target());
-        out.writeBytes(HTTP_1_1);
-        latin1(out, head.authority());
-        out.writeBytes(CRLF);
-        fields(out, head.fields(), OURS);
+        StringBuilder out =
+                new StringBuilder(head.method() + " " + head.target() + " HTTP/1.1\r\n");
+        out.append("Host: ")
+                .append(head.authority())
+                .append("\r\n")
+                .append(lines(head.fields(), OURS));
         if (bodyLength < 0) {
-            out.writeBytes(CHUNKED);
+            out.append("Transfer-Encoding: chunked\r\n");
         } else if (bodyLength > 0 || expectsBody(head.method())) {
-            out.writeBytes(LENGTH);
-            latin1(out, Long.toString(bodyLength));
-            out.writeBytes(CRLF);
+            out.append("Content-Length: ").append(bodyLength).append("\r\n");
         }
         if (isWebSocket(head)) {
-            out.writeBytes(WEB_SOCKET);
+            out.append("Connection: Upgrade\r\nUpgrade: websocket\r\n");
         } else if (!keepAlive) {
-            out.writeBytes(CLOSE);
+            out.append("Connection: close\r\n");
         }
-        return out.writeBytes(CRLF);
+        return latin1(allocator, out.append("\r\n").toString());
     }
 
     /** Encodes the size line of a chunk, which must not be empty. */
     static ByteBuf chunkLine(ByteBufAllocator allocator, int sizeBytes) {
         Check.argument(sizeBytes > 0, "an empty chunk would end the body");
-        ByteBuf out = allocator.ioBuffer(CHUNK_LINE_BYTES);
-        latin1(out, Integer.toHexString(sizeBytes));
-        return out.writeBytes(CRLF);
+        return latin1(allocator, Integer.toHexString(sizeBytes) + "\r\n");
     }
 
     /** Encodes the line end after a chunk. */
     static ByteBuf chunkEnd(ByteBufAllocator allocator) {
-        return allocator.ioBuffer(CRLF.length).writeBytes(CRLF);
+        return latin1(allocator, "\r\n");
     }
 
     /** Encodes the last chunk with trailers that passed {@link #checkFields}. */
     static ByteBuf lastChunk(ByteBufAllocator allocator, Fields trailers) {
-        ByteBuf out = allocator.ioBuffer(64);
-        out.writeBytes(LAST_CHUNK);
-        fields(out, trailers, NOT_IN_TRAILERS);
-        return out.writeBytes(CRLF);
+        return latin1(allocator, "0\r\n" + lines(trailers, NOT_IN_TRAILERS) + "\r\n");
     }
 
-    private static void fields(ByteBuf out, Fields fields, Set<String> skipped) {
-        for (int i = 0; i < fields.count(); i++) {
-            if (!skipped.contains(fields.name(i).toLowerCase(Locale.ROOT))) {
-                latin1(out, fields.name(i));
-                out.writeBytes(SEPARATOR);
-                latin1(out, fields.value(i));
-                out.writeBytes(CRLF);
+    private static String lines(Fields fields, Set<String> skipped) {
+        StringBuilder lines = new StringBuilder();
+        fields.forEach((name, value) -> {
+            if (!skipped.contains(Tokens.lower(name))) {
+                lines.append(name).append(": ").append(value).append("\r\n");
             }
-        }
+        });
+        return lines.toString();
     }
 
     /**
@@ -150,17 +127,9 @@ public final class RequestWriter {
         };
     }
 
-    private static int sizeBytes(RequestHead head) {
-        long fields = head.fields().sizeBytes();
-        long size = fields + head.target().length() + head.authority().length() + 128;
-        return (int) Math.min(size, Integer.MAX_VALUE);
-    }
-
-    private static void latin1(ByteBuf out, String text) {
-        out.writeCharSequence(text, StandardCharsets.ISO_8859_1);
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+    private static ByteBuf latin1(ByteBufAllocator allocator, String text) {
+        return allocator
+                .ioBuffer(text.length())
+                .writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -88,19 +88,13 @@ public final class FieldBlockReader {
     }
 
     private static boolean startsWithContentLength(ByteBuf block, int line, int stop) {
-        return stop - line >= CONTENT_LENGTH.length() && startsWith(block, line, CONTENT_LENGTH);
-    }
-
-    private static boolean startsWith(ByteBuf block, int line, CharSequence text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (lower(block.getByte(line + i)) != lower((byte) text.charAt(i))) {
-                return false;
-            }
+        int at = 0;
+        while (at < CONTENT_LENGTH.length()
+                && line + at < stop
+                && AsciiString.toLowerCase((char) block.getByte(line + at))
+                        == CONTENT_LENGTH.charAt(at)) {
+            at++;
         }
-        return true;
-    }
-
-    private static int lower(byte c) {
-        return c >= 'A' && c <= 'Z' ? c + 32 : c;
+        return at == CONTENT_LENGTH.length();
     }
 }

@@ -248,20 +248,11 @@ public final class Http1Decoder extends HttpRequestDecoder {
 
     private void decodeHead(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
-        switch (parser.parse(in)) {
-            case MORE -> {
-                return;
-            }
-            case REJECTED -> {
-                reject(parser.rejected(), in, out);
-                return;
-            }
-            case COMPLETE -> {
-                // Continues below.
-            }
+        HeadParser.Progress progress = parser.parse(in);
+        if (progress == HeadParser.Progress.MORE) {
+            return;
         }
-        Http1Message message = frame(parser, scheme, limits);
-        switch (message) {
+        switch (progress == HeadParser.Progress.REJECTED ? parser.rejected() : frame()) {
             case Rejected rejected -> reject(rejected, in, out);
             case Request request when request.bodyLength() == 0 -> {
                 in.skipBytes(parser.length());
@@ -310,11 +301,10 @@ public final class Http1Decoder extends HttpRequestDecoder {
      * Turns a syntactically valid head into a request or a rejection, and evaluates {@code Expect}
      * and keep-alive (RFC 9110 §10.1.1, RFC 9112 §9.3).
      */
-    private static Http1Message frame(HeadParser parser, String scheme, ServerLimits limits) {
-        boolean version11 = parser.version11();
+    private Http1Message frame() {
         RequestCheck.Received received =
                 new RequestCheck.Received(
-                        version11 ? HttpVersion.HTTP_1_1 : HttpVersion.HTTP_1_0,
+                        httpVersion(),
                         scheme,
                         parser.method(),
                         parser.target(),
@@ -322,7 +312,7 @@ public final class Http1Decoder extends HttpRequestDecoder {
                         parser.fields());
         return switch (RequestCheck.check(received, limits.toRequestLimits())) {
             case RequestCheck.Rejected(int status, String reason) -> new Rejected(status, reason);
-            case RequestCheck.Accepted accepted -> accepted(accepted, version11);
+            case RequestCheck.Accepted accepted -> accepted(accepted, parser.version11());
         };
     }
 
@@ -334,19 +324,15 @@ public final class Http1Decoder extends HttpRequestDecoder {
             return new Rejected(417, "the expectation is not supported");
         }
         String connection = fields.combined("Connection");
-        List<String> options = connection == null ? List.of() : Tokens.list(connection);
+        List<String> options =
+                connection == null ? List.of() : Tokens.list(Tokens.lower(connection));
         return new Request(
                 accepted.head(),
                 version11,
                 length,
-                keepAlive(options, version11),
+                !options.contains("close") && (version11 || options.contains("keep-alive")),
                 expected != null && length != 0,
                 version11 && length == 0 && isWebSocket(accepted.head(), options));
-    }
-
-    private static boolean keepAlive(List<String> options, boolean version11) {
-        return !containsIgnoreCase(options, "close")
-                && (version11 || containsIgnoreCase(options, "keep-alive"));
     }
 
     /**
@@ -354,17 +340,8 @@ public final class Http1Decoder extends HttpRequestDecoder {
      * §7.8 allows: h2c would carry requests to the origin that no route has seen.
      */
     private static boolean isWebSocket(RequestHead head, List<String> options) {
-        return containsIgnoreCase(options, "upgrade")
+        return options.contains("upgrade")
                 && head.method().equals("GET")
                 && "websocket".equalsIgnoreCase(head.fields().first("Upgrade"));
-    }
-
-    private static boolean containsIgnoreCase(List<String> options, String name) {
-        for (int i = 0; i < options.size(); i++) {
-            if (options.get(i).equalsIgnoreCase(name)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

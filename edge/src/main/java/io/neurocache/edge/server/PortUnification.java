@@ -17,8 +17,11 @@ import io.neurocache.edge.server.limits.ServerTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Adds the handlers of a protocol to a pipeline. Thread-safe. */
-final class ProtocolPipelines {
+/**
+ * Detects the protocol of a TCP connection from its first bytes: TLS, HTTP/2 with prior knowledge,
+ * or HTTP/1.1. Replaces itself by the handlers of that protocol.
+ */
+final class PortUnification extends ByteToMessageDecoder {
 
     /** The state of the TLS library for a connection. */
     private static final int TLS_BYTES = 16 << 10;
@@ -26,10 +29,82 @@ final class ProtocolPipelines {
     /** The messages of an incomplete handshake, and the buffers that they arrive in. */
     private static final int HANDSHAKE_BYTES = 64 << 10;
 
+    private static final int TLS_HANDSHAKE = 0x16;
+    private static final byte[] HTTP2_PREFACE =
+            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
+
     private final ServerContext serverContext;
 
-    ProtocolPipelines(ServerContext serverContext) {
+    private final long startNanos = System.nanoTime();
+    private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkDeadline);
+    private final Channel channel;
+
+    PortUnification(ServerContext serverContext, Channel channel) {
         this.serverContext = serverContext;
+
+        this.channel = channel;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) {
+        serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        ChannelPipeline pipeline = ctx.pipeline();
+        if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
+            if (!addTls(pipeline)) {
+                serverContext.counters.countRejection(RejectReason.TLS);
+                in.skipBytes(in.readableBytes());
+                Futures.ignored(ctx.close());
+                return;
+            }
+        } else if (matchesPreface(in)) {
+            if (in.readableBytes() < HTTP2_PREFACE.length) {
+                return;
+            }
+            Http2Connection.addTo(pipeline, serverContext, false);
+        } else {
+            addHttp1(pipeline, false);
+        }
+        pipeline.remove(this);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (event == ServerContext.Drain.EVENT) {
+            Futures.ignored(ctx.close());
+        }
+        super.userEventTriggered(ctx, event);
+    }
+
+    /** Closes a connection that fails before its first bytes show a protocol. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        Futures.ignored(ctx.close());
+    }
+
+    private static boolean matchesPreface(ByteBuf in) {
+        int length = Math.min(in.readableBytes(), HTTP2_PREFACE.length);
+        for (int i = 0; i < length; i++) {
+            if (in.getByte(in.readerIndex() + i) != HTTP2_PREFACE[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void checkDeadline(long nowNanos) {
+        if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
+            serverContext.counters.countRejection(RejectReason.TOO_SLOW);
+            Futures.ignored(channel.close());
+        }
     }
 
     void addHttp1(ChannelPipeline pipeline, boolean secure) {
@@ -38,12 +113,8 @@ final class ProtocolPipelines {
         pipeline.addLast(connection.decoder(), connection);
     }
 
-    void addHttp2(ChannelPipeline pipeline, boolean secure) {
-        Http2Connection.addTo(pipeline, serverContext, secure);
-    }
-
     /** Adds TLS. Returns false if the server has no certificate. */
-    boolean addTls(ChannelPipeline pipeline) {
+    private boolean addTls(ChannelPipeline pipeline) {
         TlsContexts contexts = serverContext.tls();
         if (contexts == null) {
             return false;
@@ -84,7 +155,7 @@ final class ProtocolPipelines {
         @Override
         protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
             if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
-                addHttp2(ctx.pipeline(), true);
+                Http2Connection.addTo(ctx.pipeline(), serverContext, true);
             } else if (protocol.equals(ServerNameHandler.ACME_TLS)) {
                 // The certificate was the response to the challenge (RFC 8737 §3).
                 Futures.ignored(ctx.close());
@@ -111,97 +182,6 @@ final class ProtocolPipelines {
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             serverContext.counters.countRejection(RejectReason.TLS);
             Futures.ignored(ctx.close());
-        }
-    }
-
-    /**
-     * Detects the protocol of a TCP connection from its first bytes: TLS, HTTP/2 with prior
-     * knowledge, or HTTP/1.1.
-     */
-    static final class PortUnification extends ByteToMessageDecoder {
-        private static final int TLS_HANDSHAKE = 0x16;
-        private static final byte[] HTTP2_PREFACE =
-                "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
-
-        private final ServerContext serverContext;
-        private final ProtocolPipelines protocolPipelines;
-        private final long startNanos = System.nanoTime();
-        private final DeadlineCheck deadlineCheck =
-                new DeadlineCheck() {
-                    @Override
-                    void check(long nowNanos) {
-                        checkDeadline(nowNanos);
-                    }
-                };
-        private final Channel channel;
-
-        PortUnification(
-                ServerContext serverContext, ProtocolPipelines protocolPipelines, Channel channel) {
-            this.serverContext = serverContext;
-            this.protocolPipelines = protocolPipelines;
-            this.channel = channel;
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext ctx) {
-            serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
-        }
-
-        @Override
-        protected void handlerRemoved0(ChannelHandlerContext ctx) {
-            serverContext.sweeper(channel.eventLoop()).remove(deadlineCheck);
-        }
-
-        @Override
-        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-            ChannelPipeline pipeline = ctx.pipeline();
-            if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
-                if (!protocolPipelines.addTls(pipeline)) {
-                    serverContext.counters.countRejection(RejectReason.TLS);
-                    in.skipBytes(in.readableBytes());
-                    Futures.ignored(ctx.close());
-                    return;
-                }
-            } else if (matchesPreface(in)) {
-                if (in.readableBytes() < HTTP2_PREFACE.length) {
-                    return;
-                }
-                protocolPipelines.addHttp2(pipeline, false);
-            } else {
-                protocolPipelines.addHttp1(pipeline, false);
-            }
-            pipeline.remove(this);
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
-            if (event == ServerContext.Drain.EVENT) {
-                Futures.ignored(ctx.close());
-            }
-            super.userEventTriggered(ctx, event);
-        }
-
-        /** Closes a connection that fails before its first bytes show a protocol. */
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            Futures.ignored(ctx.close());
-        }
-
-        private static boolean matchesPreface(ByteBuf in) {
-            int length = Math.min(in.readableBytes(), HTTP2_PREFACE.length);
-            for (int i = 0; i < length; i++) {
-                if (in.getByte(in.readerIndex() + i) != HTTP2_PREFACE[i]) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        private void checkDeadline(long nowNanos) {
-            if (nowNanos - startNanos > serverContext.timeouts.header().toNanos()) {
-                serverContext.counters.countRejection(RejectReason.TOO_SLOW);
-                Futures.ignored(channel.close());
-            }
         }
     }
 }
