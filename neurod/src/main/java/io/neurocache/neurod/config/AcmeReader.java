@@ -2,7 +2,6 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
-import io.neurocache.edge.config.Site;
 import io.neurocache.edge.tls.CertificateSource;
 import java.net.URI;
 import java.nio.file.Files;
@@ -11,8 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
 
 /** Reads {@code acme:} in origins.yaml: an e-mail address, or a mapping. */
 final class AcmeReader {
@@ -22,30 +19,20 @@ final class AcmeReader {
     private AcmeReader() {}
 
     /** Returns null if there is no such key, or an error. */
-    static @Nullable Acme read(
-            Path file,
-            ConfigErrors configErrors,
-            YamlMapping root,
-            HostMap<Site> sites,
-            HostMap<CertificateSource.Files> certificates,
-            List<Listener> listeners) {
-        Node node = root.node(KEY);
-        if (node == null) {
+    static @Nullable Acme read(YamlMapping root, SitesReader sites, List<Listener> listeners) {
+        if (!root.has(KEY)) {
             return null;
         }
-        int before = configErrors.count();
+        int before = root.errors().count();
         String email;
         URI directory = null;
         Path authorities = null;
-        if (node instanceof MappingNode) {
-            YamlMapping mapping = YamlMapping.of(file.toString(), configErrors, node, KEY, KEYS);
-            if (mapping == null) {
-                return null;
-            }
+        YamlMapping mapping = root.isMapping(KEY) ? root.mapping(KEY, KEYS) : null;
+        if (mapping != null) {
             mapping.require("email");
             email = mapping.string("email", AcmeReader::email);
             directory = mapping.string("directory", AcmeReader::directory);
-            authorities = mapping.string("ca", text -> existing(file, text));
+            authorities = mapping.string("ca", text -> existing(root.path(text)));
         } else {
             email = root.string(KEY, AcmeReader::email);
         }
@@ -53,12 +40,13 @@ final class AcmeReader {
             root.addAtKey(
                     KEY, "acme needs sites with a listener, on which the authority checks them");
         }
-        if (email == null || configErrors.count() != before) {
+        if (email == null || root.errors().count() != before) {
             return null;
         }
         URI chosen = directory == null ? Acme.LETS_ENCRYPT : directory;
+        HostMap<CertificateSource.Files> certificates = sites.certificates();
         Set<String> hosts =
-                sites.hosts().stream()
+                sites.sites().hosts().stream()
                         .filter(host -> certificates.find(host) == null)
                         .filter(host -> Acme.canIssue(chosen, host))
                         .collect(Collectors.toSet());
@@ -84,8 +72,7 @@ final class AcmeReader {
         return uri;
     }
 
-    private static Path existing(Path file, String text) {
-        Path path = OriginsFile.path(file, text);
+    private static Path existing(Path path) {
         if (!Files.isReadable(path)) {
             throw new IllegalArgumentException("no such file, or no permission to read it");
         }

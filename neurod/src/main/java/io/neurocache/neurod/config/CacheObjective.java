@@ -1,7 +1,6 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.predict.eviction.Objective;
-import java.util.Locale;
 
 /** What the learned eviction policy maximizes: the values of {@code --objective}. */
 public enum CacheObjective {
@@ -40,24 +39,5 @@ public enum CacheObjective {
      */
     public float missCost(long fetchNanos, double fetchPrice) {
         return this == MONEY ? (float) (fetchPrice * PRICE_SCALE) : fetchNanos / NANOS_PER_MILLI;
-    }
-
-    /** Returns the name used on the command line. */
-    String label() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    /**
-     * Parses a name.
-     *
-     * @throws IllegalArgumentException with the accepted names
-     */
-    static CacheObjective parse(String text) {
-        for (CacheObjective each : values()) {
-            if (each.label().equals(text)) {
-                return each;
-            }
-        }
-        throw new IllegalArgumentException("must be hits, bytes, time or money");
     }
 }

@@ -29,6 +29,11 @@ final class ConfigErrors {
         add(file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1), message);
     }
 
+    /** Replaces the name of a file in all errors so far. */
+    void rename(String file, String shown) {
+        found.replaceAll(error -> error.replace(file, shown));
+    }
+
     int count() {
         return found.size() + unlisted;
     }

@@ -7,9 +7,6 @@ import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.config.Units;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** Reads {@code listen:} in origins.yaml, the public listeners of the sites. */
 final class ListenersReader {
@@ -18,50 +15,27 @@ final class ListenersReader {
 
     private static final String ANY_ADDRESS = "0.0.0.0";
 
-    private final String name;
-    private final ConfigErrors configErrors;
-
-    ListenersReader(String name, ConfigErrors configErrors) {
-        this.name = name;
-        this.configErrors = configErrors;
-    }
+    private ListenersReader() {}
 
     /** Returns the valid listeners. With sites and without the key, these are :80 and :443. */
-    List<Listener> read(YamlMapping file) {
-        Node node = file.node("listen");
+    static List<Listener> read(YamlMapping file) {
         if (!file.has("sites")) {
-            if (node != null) {
+            if (file.has("listen")) {
                 file.addAtKey(
                         "listen", "listen is for sites; without any, use the flag --edge-listen");
             }
             return List.of();
         }
-        if (node == null) {
+        if (!file.has("listen")) {
             return Listener.DEFAULTS;
         }
         List<Listener> listeners = new ArrayList<>();
-        if (node instanceof SequenceNode sequence) {
-            for (Node item : sequence.getValue()) {
-                Listener listener = listener(item);
-                if (listener != null) {
-                    listeners.add(listener);
-                }
-            }
-        } else {
-            file.addAtValue(
-                    "listen",
-                    "listen must be a list such as [{ http: 80 }, { https: 443 }], not "
-                            + YamlMapping.describe(node));
-        }
+        String expected = "a list such as [{ http: 80 }, { https: 443 }]";
+        file.forEach("listen", expected, "a listener", KEYS, each -> read(each, listeners));
         return listeners;
     }
 
-    private @Nullable Listener listener(Node node) {
-        int before = configErrors.count();
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "a listener", KEYS);
-        if (mapping == null) {
-            return null;
-        }
+    private static void read(YamlMapping mapping, List<Listener> listeners) {
         if (mapping.has("http") == mapping.has("https")) {
             mapping.addAtStart("a listener needs either http or https");
         }
@@ -78,14 +52,11 @@ final class ListenersReader {
         if (http3 != null && http3 && (!proxies.isEmpty() || scheme == Scheme.HTTP)) {
             mapping.addAtKey("http3", "http3 needs https without proxy-protocol");
         }
-        return address == null || configErrors.count() != before
-                ? null
-                : new Listener(
-                        address,
-                        scheme,
-                        publicPort == null ? 0 : publicPort,
-                        proxies,
-                        http3 == null || http3);
+        if (address != null && mapping.isValid()) {
+            int shownPort = publicPort == null ? 0 : publicPort;
+            listeners.add(
+                    new Listener(address, scheme, shownPort, proxies, http3 == null || http3));
+        }
     }
 
     /** Parses {@code 443}, {@code :443} or {@code HOST:443}. The first two mean all addresses. */

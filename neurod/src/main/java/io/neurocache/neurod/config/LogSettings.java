@@ -1,10 +1,7 @@
 package io.neurocache.neurod.config;
 
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The log level and format.
@@ -15,8 +12,6 @@ import java.util.stream.Collectors;
  * @param format plain text or one JSON object per line
  */
 public record LogSettings(Level level, Map<String, Level> components, Format format) {
-    /** The settings used when nothing is configured. */
-    public static final LogSettings DEFAULTS = new LogSettings(Level.INFO, Map.of(), Format.PLAIN);
 
     private static final String COMPONENT = "[a-z][a-z0-9]*(\\.[a-z][a-z0-9]*)*";
 
@@ -40,13 +35,13 @@ public record LogSettings(Level level, Map<String, Level> components, Format for
     }
 
     /** Parses a level, levels of components, or both: {@code info,edge=debug}. */
-    static LogSettings parseLevels(String text) {
-        Level level = DEFAULTS.level();
+    static LogSettings parse(String text, Format format) {
+        Level level = Level.INFO;
         Map<String, Level> components = new LinkedHashMap<>();
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
             if (equals < 0) {
-                level = parse(Level.class, part);
+                level = Values.oneOf(Level.class).apply(part);
             } else {
                 String component = part.substring(0, equals);
                 if (!component.matches(COMPONENT)) {
@@ -54,31 +49,10 @@ public record LogSettings(Level level, Map<String, Level> components, Format for
                             ConfigErrors.quoted(component)
                                     + " is not a component name, such as edge");
                 }
-                components.put(component, parse(Level.class, part.substring(equals + 1)));
+                components.put(
+                        component, Values.oneOf(Level.class).apply(part.substring(equals + 1)));
             }
         }
-        return new LogSettings(level, components, DEFAULTS.format());
-    }
-
-    static Format parseFormat(String text) {
-        return parse(Format.class, text);
-    }
-
-    LogSettings with(Format other) {
-        return new LogSettings(level, components, other);
-    }
-
-    static <E extends Enum<E>> E parse(Class<E> type, String text) {
-        for (E value : type.getEnumConstants()) {
-            if (value.name().equalsIgnoreCase(text)) {
-                return value;
-            }
-        }
-        String accepted =
-                Arrays.stream(type.getEnumConstants())
-                        .map(value -> value.name().toLowerCase(Locale.ROOT))
-                        .collect(Collectors.joining(", "));
-        throw new IllegalArgumentException(
-                ConfigErrors.quoted(text) + " is not valid; accepted: " + accepted);
+        return new LogSettings(level, components, format);
     }
 }

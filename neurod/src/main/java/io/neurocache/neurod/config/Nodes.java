@@ -3,7 +3,6 @@ package io.neurocache.neurod.config;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Limit;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,21 +37,7 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
         /** An edge that replicates the log but does not vote. */
         LEARNER,
         /** Not an initial member; waits until it is added to the cluster. */
-        JOINS;
-
-        /**
-         * Parses a role.
-         *
-         * @throws IllegalArgumentException with the accepted roles
-         */
-        static Role parse(String text) {
-            for (Role role : values()) {
-                if (role.name().toLowerCase(Locale.ROOT).equals(text)) {
-                    return role;
-                }
-            }
-            throw new IllegalArgumentException("must be voter, learner or joins");
-        }
+        JOINS
     }
 
     /** The largest node id. */
@@ -65,12 +50,7 @@ public record Nodes(List<Member> list, Map<Limit, Long> limits, Timing timing) {
 
     /** Returns the node with this id, or null. */
     public @Nullable Member find(int id) {
-        for (Member member : list) {
-            if (member.id() == id) {
-                return member;
-            }
-        }
-        return null;
+        return list.stream().filter(member -> member.id() == id).findFirst().orElse(null);
     }
 
     /**

@@ -12,7 +12,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Parses nodes.yaml. The long form is a list under {@code nodes:}. The short form maps ids to Raft
@@ -23,49 +22,33 @@ public final class NodesFile {
     private static final List<String> NODE_KEYS = List.of("id", "raft", "edge", "role");
     private static final int MAX_NODES = Configuration.MAX_MEMBERS;
 
-    private final String name;
-    private final ConfigErrors configErrors;
     private final List<Nodes.Member> members = new ArrayList<>();
     private final Map<Integer, Integer> lineOfId = new HashMap<>();
     private final Map<HostPort, Integer> lineOfAddress = new HashMap<>();
 
-    private NodesFile(String name, ConfigErrors configErrors) {
-        this.name = name;
-        this.configErrors = configErrors;
-    }
+    private NodesFile() {}
 
     /** Reads the file. Returns its valid parts and adds the errors of the others. */
     static Nodes read(Path file, ConfigErrors configErrors) {
-        int before = configErrors.count();
-        NodesFile reader = new NodesFile(file.toString(), configErrors);
-        @Nullable Node root = YamlFile.read(file, configErrors);
-        if (root == null) {
-            if (configErrors.count() == before) {
-                configErrors.add(
-                        reader.name, "file is empty; expected \"nodes:\" and a list of nodes");
-            }
-            return Nodes.NONE;
-        }
-        return reader.nodes(root);
-    }
-
-    private Nodes nodes(Node root) {
-        Map<Limit, Long> limits = new EnumMap<>(Limit.class);
-        if (isShortForm(root)) {
-            readShortForm(root);
-            return new Nodes(members, limits, Timing.DEFAULT);
-        }
-        YamlMapping mapping = YamlMapping.of(name, configErrors, root, "the file", FILE_KEYS);
+        Node root = YamlFile.read(file, "\"nodes:\" and a list of nodes", configErrors);
+        boolean isShort = isShortForm(root);
+        YamlMapping mapping =
+                YamlMapping.of(
+                        file, configErrors, root, "the file", isShort ? List.of() : FILE_KEYS);
         if (mapping == null) {
             return Nodes.NONE;
         }
+        NodesFile reader = new NodesFile();
+        if (isShort) {
+            reader.readShortForm(mapping);
+            return new Nodes(reader.members, Map.of(), Timing.DEFAULT);
+        }
         mapping.require("nodes");
-        readNodes(mapping);
-        readLimits(mapping, limits);
-        return new Nodes(members, limits, Timing.read(mapping));
+        reader.readNodes(mapping);
+        return new Nodes(reader.members, limits(mapping), Timing.read(mapping));
     }
 
-    private static boolean isShortForm(Node root) {
+    private static boolean isShortForm(@Nullable Node root) {
         return root instanceof MappingNode mapping
                 && !mapping.getValue().isEmpty()
                 && mapping.getValue().stream()
@@ -74,23 +57,19 @@ public final class NodesFile {
     }
 
     private void readNodes(YamlMapping mapping) {
-        Node node = mapping.node("nodes");
-        if (node instanceof SequenceNode sequence) {
-            sequence.getValue().forEach(this::readNode);
-        } else if (node instanceof MappingNode) {
-            readShortForm(node);
-        } else if (node != null) {
-            mapping.addAtValue(
-                    "nodes", "nodes must be a list of nodes, not " + YamlMapping.describe(node));
-            return;
+        YamlMapping ids = mapping.isMapping("nodes") ? mapping.mapping("nodes", List.of()) : null;
+        if (ids == null) {
+            mapping.forEach("nodes", "a list of nodes", "a node", NODE_KEYS, this::readNode);
+        } else {
+            readShortForm(ids);
         }
-        if (node != null && members.isEmpty() && configErrors.count() == 0) {
+        if (members.isEmpty() && mapping.isValid()) {
             mapping.addAtValue("nodes", "nodes must contain at least one node");
         }
         boolean onlyLearns =
                 members.stream().anyMatch(each -> each.role() == Nodes.Role.LEARNER)
                         && members.stream().noneMatch(each -> each.role() == Nodes.Role.VOTER);
-        if (onlyLearns && configErrors.count() == 0) {
+        if (onlyLearns && mapping.isValid()) {
             mapping.addAtValue("nodes", "at least one node must be a voter");
         }
         if (members.size() > MAX_NODES) {
@@ -98,13 +77,8 @@ public final class NodesFile {
         }
     }
 
-    private void readShortForm(Node node) {
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "nodes", List.of());
-        if (mapping == null) {
-            return;
-        }
+    private void readShortForm(YamlMapping mapping) {
         for (String key : mapping.names()) {
-            int before = configErrors.count();
             int id = 0;
             try {
                 id = Nodes.parseId(key);
@@ -112,26 +86,21 @@ public final class NodesFile {
                 mapping.addAtKey(key, ConfigErrors.quoted(key) + ": " + e.getMessage());
             }
             HostPort raft = mapping.string(key, NodesFile::address);
-            if (configErrors.count() == before && raft != null) {
+            if (id != 0 && raft != null) {
                 add(mapping, key, key, new Nodes.Member(id, raft, null, Nodes.Role.VOTER));
             }
         }
     }
 
-    private void readNode(Node node) {
-        int before = configErrors.count();
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "a node", NODE_KEYS);
-        if (mapping == null) {
-            return;
-        }
+    private void readNode(YamlMapping mapping) {
         mapping.require("id");
         mapping.require("raft");
         Integer id = mapping.scalar("id", Nodes::parseId);
         HostPort raft = mapping.string("raft", NodesFile::address);
         HostPort edge = mapping.string("edge", NodesFile::address);
-        Nodes.Role configured = mapping.string("role", Nodes.Role::parse);
+        Nodes.Role configured = mapping.string("role", Values.oneOf(Nodes.Role.class));
         Nodes.Role role = configured == null ? Nodes.Role.VOTER : configured;
-        if (configErrors.count() == before && id != null && raft != null) {
+        if (mapping.isValid() && id != null && raft != null) {
             add(mapping, "id", "raft", new Nodes.Member(id, raft, edge, role));
         }
     }
@@ -158,21 +127,18 @@ public final class NodesFile {
         }
     }
 
-    private void readLimits(YamlMapping file, Map<Limit, Long> limits) {
-        Node node = file.node("limits");
-        if (node == null) {
-            return;
-        }
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "limits", LimitValues.KEYS);
-        if (mapping == null) {
-            return;
-        }
-        for (Limit limit : Limit.values()) {
-            Long value = mapping.scalar(limit.key(), text -> LimitValues.parse(limit, text));
-            if (value != null) {
-                limits.put(limit, value);
+    private static Map<Limit, Long> limits(YamlMapping file) {
+        Map<Limit, Long> limits = new EnumMap<>(Limit.class);
+        YamlMapping mapping = file.mapping("limits", Values.LIMIT_KEYS);
+        if (mapping != null) {
+            for (Limit limit : Limit.values()) {
+                Long value = mapping.scalar(limit.key(), text -> Values.limit(limit, text));
+                if (value != null) {
+                    limits.put(limit, value);
+                }
             }
         }
+        return limits;
     }
 
     /** Parses an address that other nodes connect to, so its port must be fixed. */

@@ -6,7 +6,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
@@ -263,7 +262,7 @@ public final class Options {
     static final class LimitKeys implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return LimitValues.KEYS.iterator();
+            return Values.LIMIT_KEYS.iterator();
         }
     }
 
@@ -275,21 +274,6 @@ public final class Options {
      */
     record Value(String source, @Nullable String text) {
         static final Value NONE = new Value("", null);
-
-        boolean isSet() {
-            return text != null;
-        }
-
-        /** Converts the value; returns null if it is not set, or if it is invalid and reported. */
-        <T> @Nullable T parse(Function<String, T> parser, ConfigErrors errors) {
-            try {
-                return text == null ? null : parser.apply(text);
-            } catch (IllegalArgumentException e) {
-                errors.add(
-                        source, ConfigErrors.quoted(String.valueOf(text)) + ": " + e.getMessage());
-                return null;
-            }
-        }
     }
 
     private Options(Map<String, String> environment) {

@@ -21,17 +21,9 @@ public final class OriginsFile {
     /** Represents the file that all nodes of a cluster use, which is in no directory. */
     static final Path SHARED = Path.of("origins.yaml of all nodes");
 
-    private final Path file;
-    private final String name;
-    private final ConfigErrors configErrors;
-    private final RuleReader rules;
+    private static final String EXPECTED = "\"sites:\" or \"origins:\"";
 
-    private OriginsFile(Path file, ConfigErrors configErrors) {
-        this.file = file;
-        this.name = file.toString();
-        this.configErrors = configErrors;
-        this.rules = new RuleReader(name, configErrors);
-    }
+    private OriginsFile() {}
 
     /**
      * Reads and validates the file, and the certificates that it names.
@@ -47,52 +39,32 @@ public final class OriginsFile {
 
     /** Returns the valid parts of the file and adds the errors of the others. */
     static Origins read(Path file, ConfigErrors configErrors) {
-        int before = configErrors.count();
-        @Nullable Node root = YamlFile.read(file, configErrors);
-        return configErrors.count() > before ? Origins.NONE : origins(file, root, configErrors);
+        return origins(file, YamlFile.read(file, EXPECTED, configErrors), configErrors);
     }
 
     /** Parses the text of a file, like {@link #read}. */
     static Origins parse(Path file, String text, ConfigErrors configErrors) {
-        int before = configErrors.count();
-        @Nullable Node root = YamlFile.parse(file, text, configErrors);
-        return configErrors.count() > before ? Origins.NONE : origins(file, root, configErrors);
+        return origins(file, YamlFile.parse(file, text, EXPECTED, configErrors), configErrors);
     }
 
     private static Origins origins(Path file, @Nullable Node root, ConfigErrors configErrors) {
-        OriginsFile reader = new OriginsFile(file, configErrors);
-        if (root == null) {
-            configErrors.add(reader.name, "file is empty; expected \"sites:\" or \"origins:\"");
-            return Origins.NONE;
-        }
-        return reader.origins(root);
-    }
-
-    private Origins origins(Node root) {
-        YamlMapping mapping = YamlMapping.of(name, configErrors, root, "the file", FILE_KEYS);
+        YamlMapping mapping = YamlMapping.of(file, configErrors, root, "the file", FILE_KEYS);
         if (mapping == null) {
             return Origins.NONE;
         }
         if (!mapping.has("sites") && !mapping.has("origins")) {
             mapping.addAtStart("missing key \"sites\" or \"origins\"");
         }
-        SitesReader sites = new SitesReader(file, configErrors, rules);
+        RuleReader rules = new RuleReader();
+        SitesReader sites = new SitesReader(rules);
         sites.read(mapping);
-        List<Listener> listeners = new ListenersReader(name, configErrors).read(mapping);
-        Acme acme =
-                AcmeReader.read(
-                        file,
-                        configErrors,
-                        mapping,
-                        sites.sites(),
-                        sites.certificates(),
-                        listeners);
+        List<Listener> listeners = ListenersReader.read(mapping);
+        Acme acme = AcmeReader.read(mapping, sites, listeners);
         int before = configErrors.count();
-        List<Rule> routes =
-                rules.list(
-                        mapping, "origins", RuleReader.routeKeys("pattern", "preset"), this::route);
+        List<String> keys = RuleReader.routeKeys("pattern", "preset");
+        List<Rule> routes = RuleReader.list(mapping, "origins", keys, each -> route(each, rules));
         if (configErrors.count() == before) {
-            rules.checkEffects(routes);
+            RuleReader.checkEffects(routes, mapping);
         }
         List<AddressRange> trustedProxies =
                 mapping.atMost(
@@ -106,7 +78,7 @@ public final class OriginsFile {
                     sites.certificates(),
                     sites.clientAuthorities(),
                     acme,
-                    name);
+                    file.toString());
         } catch (IllegalArgumentException e) {
             mapping.addAtStart(String.valueOf(e.getMessage()));
             return Origins.NONE;
@@ -114,27 +86,26 @@ public final class OriginsFile {
     }
 
     /** Returns the rules of a route and of its preset; none if there are errors. */
-    private List<Rule> route(YamlMapping mapping) {
-        int before = configErrors.count();
+    private static List<Rule> route(YamlMapping mapping, RuleReader rules) {
         mapping.require("pattern");
         Rule rule = rules.route(mapping, "pattern", new Rule.Source(mapping.line(), "", false));
-        Preset preset = mapping.string("preset", Preset::parse);
+        Preset preset = mapping.string("preset", Values.oneOf(Preset.class));
         if (preset != null && !rule.pattern().equals(RuleReader.EVERYTHING)) {
             mapping.addAtValue("preset", "preset has rules for all paths; use pattern \"**\"");
         }
-        if (configErrors.count() != before) {
+        if (!mapping.isValid()) {
             return List.of();
         }
         return preset == null
                 ? List.of(rule)
-                : preset.around(rule, mapping.line("preset"), configErrors);
+                : preset.around(rule, mapping.line("preset"), mapping.errors());
     }
 
     /**
      * Parses the path of a file that a configuration names. It is relative to that configuration.
      */
     static Path path(Path from, String text) {
-        Path path = SettingsReader.path(text);
+        Path path = Values.path(text);
         if (from.equals(SHARED) && !path.isAbsolute()) {
             throw new IllegalArgumentException(
                     "must be an absolute path, such as /etc/neurocache/"

@@ -1,9 +1,6 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.predict.prefetch.PrefetchConfig;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** How aggressively the edge prefetches objects that clients will probably request. */
 public enum PrefetchMode {
@@ -13,9 +10,6 @@ public enum PrefetchMode {
     THRIFTY,
     /** Accepts some more bytes and requests for more hits. */
     NORMAL;
-
-    private static final String ACCEPTED =
-            Arrays.stream(values()).map(PrefetchMode::label).collect(Collectors.joining(", "));
 
     /** Returns the prefetch thresholds and budget of this mode. */
     public PrefetchConfig config() {
@@ -48,20 +42,6 @@ public enum PrefetchMode {
 
     /** Returns the name used on the command line. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    /**
-     * Parses a mode.
-     *
-     * @throws IllegalArgumentException with the accepted modes
-     */
-    static PrefetchMode parse(String text) {
-        for (PrefetchMode each : values()) {
-            if (each.label().equals(text)) {
-                return each;
-            }
-        }
-        throw new IllegalArgumentException("unknown prefetch mode; accepted: " + ACCEPTED);
+        return Values.label(this);
     }
 }

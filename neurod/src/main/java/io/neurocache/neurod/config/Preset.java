@@ -3,11 +3,8 @@ package io.neurocache.neurod.config;
 import io.neurocache.edge.config.Rule;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.yaml.snakeyaml.nodes.Node;
 
 /**
@@ -84,23 +81,6 @@ enum Preset {
         this.yaml = yaml;
     }
 
-    /** Returns the preset with a name; the error lists the accepted ones. */
-    static Preset parse(String name) {
-        return Arrays.stream(values())
-                .filter(preset -> preset.text().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "must be "
-                                        + Arrays.stream(values())
-                                                .map(Preset::text)
-                                                .collect(Collectors.joining(", "))));
-    }
-
-    private String text() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
     /**
      * Returns the routes of this preset, the rule that selects it, and the keys of this preset. All
      * have the conditions of that rule.
@@ -108,14 +88,13 @@ enum Preset {
      * @param line where it selects the preset
      */
     List<Rule> around(Rule rule, int line, ConfigErrors configErrors) {
-        String file = "preset " + text();
-        Node node =
-                Objects.requireNonNull(
-                        YamlFile.parse(Path.of(file), TRACKING + yaml, configErrors));
+        String file = "preset " + Values.label(this);
+        Node node = YamlFile.parse(Path.of(file), TRACKING + yaml, "routes", configErrors);
         YamlMapping mapping =
-                Objects.requireNonNull(YamlMapping.of(file, configErrors, node, file, List.of()));
-        RuleReader reader = new RuleReader(file, configErrors);
-        Rule.Source source = new Rule.Source(line, text(), false);
+                Objects.requireNonNull(
+                        YamlMapping.of(Path.of(file), configErrors, node, file, List.of()));
+        RuleReader reader = new RuleReader();
+        Rule.Source source = new Rule.Source(line, Values.label(this), false);
         List<Rule> rules = new ArrayList<>();
         reader.routes(mapping, _ -> source)
                 .forEach(route -> rules.add(route.when(rule.conditions())));

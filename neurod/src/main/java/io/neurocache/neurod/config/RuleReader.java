@@ -21,8 +21,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Reads the rules of routes, sites and presets, and rejects keys that would have no effect. {@link
@@ -38,14 +36,7 @@ final class RuleReader {
     private static final String SECRET_KEY = "aws_secret_access_key";
     private static final String TOKEN = "aws_session_token";
 
-    private final String file;
-    private final ConfigErrors configErrors;
     private int rateLimitCount;
-
-    RuleReader(String file, ConfigErrors configErrors) {
-        this.file = file;
-        this.configErrors = configErrors;
-    }
 
     /** Returns the keys that all rules accept, after further ones. */
     static List<String> keys(String... more) {
@@ -64,24 +55,18 @@ final class RuleReader {
     }
 
     /** Reads the list under a key. Each route is a mapping with some known keys. */
-    List<Rule> list(
+    static List<Rule> list(
             YamlMapping parent,
             String key,
             List<String> known,
             Function<YamlMapping, List<Rule>> reader) {
         List<Rule> rules = new ArrayList<>();
-        Node node = parent.node(key);
-        if (node instanceof SequenceNode sequence) {
-            for (Node item : sequence.getValue()) {
-                YamlMapping mapping = YamlMapping.of(file, configErrors, item, "a route", known);
-                if (mapping != null) {
-                    rules.addAll(reader.apply(mapping));
-                }
-            }
-        } else if (node != null) {
-            parent.addAtValue(
-                    key, key + " must be a list of routes, not " + YamlMapping.describe(node));
-        }
+        parent.forEach(
+                key,
+                "a list of routes",
+                "a route",
+                known,
+                route -> rules.addAll(reader.apply(route)));
         return rules;
     }
 
@@ -124,14 +109,14 @@ final class RuleReader {
 
     /** Returns a rule with the keys of a mapping. If there are errors, it is incomplete. */
     Rule read(YamlMapping mapping, Rule empty) {
-        int before = configErrors.count();
+        int before = mapping.errors().count();
         Rule rule = empty.withKeysOf(mapping);
         List<OriginAddress> origins =
                 Objects.requireNonNullElse(rule.find(RouteKey.ORIGIN), List.of());
         List<Integer> weights = rule.find(RouteKey.WEIGHTS);
         if (weights != null
                 && !origins.isEmpty()
-                && configErrors.count() == before
+                && mapping.errors().count() == before
                 && weights.size() != origins.size()) {
             mapping.addAtValue(
                     "weights",
@@ -169,13 +154,13 @@ final class RuleReader {
     }
 
     /** Adds an error for each route that other rules of its list keep from having an effect. */
-    void checkEffects(List<Rule> rules) {
+    static void checkEffects(List<Rule> rules, YamlMapping parent) {
         for (int index = 0; index < rules.size(); index++) {
             Rule rule = rules.get(index);
             if (rule.source().preset().isEmpty() && !rule.source().isSite()) {
                 String error = error(rule, rules.subList(0, index), rules);
                 if (error != null) {
-                    configErrors.add(file + ":" + rule.source().line(), error);
+                    parent.errors().add(parent.file() + ":" + rule.source().line(), error);
                 }
             }
         }

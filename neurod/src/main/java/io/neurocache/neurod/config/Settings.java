@@ -68,15 +68,6 @@ public record Settings(
      */
     public record Training(Duration every, Path program) {}
 
-    /** The minimum cache size. */
-    public static final long MIN_SLAB_BYTES = 8L << 20;
-
-    /** The maximum cache size. */
-    public static final long MAX_SLAB_BYTES = 256L << 30;
-
-    /** An object may take at most the slab size divided by this. */
-    public static final int LARGEST_OBJECT_DIVISOR = 4;
-
     /** The copy of the cluster's origins.yaml in the data directory. */
     private static final String CLUSTER_ORIGINS = "origins.yaml";
 
@@ -155,14 +146,8 @@ public record Settings(
         if (!rejection.isEmpty()) {
             errors.add(name, rejection);
         }
-        try {
-            errors.throwIfAny();
-        } catch (ConfigException e) {
-            throw new ConfigException(
-                    e.errors().stream()
-                            .map(error -> error.replace(name, CLUSTER_ORIGINS))
-                            .toList());
-        }
+        errors.rename(name, CLUSTER_ORIGINS);
+        errors.throwIfAny();
         return parsed;
     }
 
@@ -197,7 +182,7 @@ public record Settings(
         line.append(" data-dir=").append(dataDirectory);
         line.append(" slab-size=").append(Units.formatSize(slabBytes));
         line.append(" eviction=").append(eviction.label());
-        line.append(" objective=").append(objective.label());
+        line.append(" objective=").append(Values.label(objective));
         line.append(" prefetch=").append(prefetching.label());
         training.filter(schedule -> schedule.every().isPositive())
                 .ifPresent(schedule ->
@@ -212,7 +197,7 @@ public record Settings(
         for (Map.Entry<Limit, Long> entry : limits.values().entrySet()) {
             Limit limit = entry.getKey();
             line.append(' ').append(limit.key()).append('=');
-            line.append(LimitValues.format(limit, entry.getValue()));
+            line.append(Values.format(limit.unit(), entry.getValue()));
         }
         return line.toString();
     }

@@ -11,11 +11,11 @@ import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,13 @@ import org.jspecify.annotations.Nullable;
 /** Merges flags, environment, files and defaults. Collects all errors before it throws. */
 final class SettingsReader {
     private static final int DEFAULT_ID = 1;
+    private static final long MIN_SLAB_BYTES = 8L << 20;
     private static final long DEFAULT_SLAB_BYTES = 1L << 30;
+    private static final long MAX_SLAB_BYTES = 256L << 30;
+
+    /** An object may take at most the slab size divided by this. */
+    private static final int LARGEST_OBJECT_DIVISOR = 4;
+
     private static final HostPort DEFAULT_RAFT_LISTEN = new HostPort("127.0.0.1", 7000);
     private static final HostPort DEFAULT_LISTEN = new HostPort("127.0.0.1", 8080);
     private static final Duration REMOTE_DRAIN_DELAY = Duration.ofSeconds(5);
@@ -43,12 +49,12 @@ final class SettingsReader {
     }
 
     Settings read() throws ConfigException {
-        Path nodesFile = value(options.node.config, SettingsReader::path);
+        Path nodesFile = value(options.node.config, Values::path);
         Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, configErrors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
-        Path originsFile = value(options.cache.origins, SettingsReader::path);
+        Path originsFile = value(options.cache.origins, Values::path);
         Path activeOrigins = Files.exists(clusterOrigins) ? clusterOrigins : originsFile;
         int before = configErrors.count();
         Origins origins =
@@ -57,11 +63,10 @@ final class SettingsReader {
                         : OriginsFile.read(activeOrigins, configErrors);
         boolean hasOrigins = configErrors.count() == before;
         long slabBytes =
-                or(value(options.cache.slabSize, SettingsReader::slabBytes), DEFAULT_SLAB_BYTES);
-        Eviction eviction = or(value(options.cache.eviction, Eviction::parse), Eviction.LEARNED);
+                value(options.cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
+        Eviction eviction = choice(options.cache.eviction, Eviction.LEARNED);
         CacheObjective objective = objective(eviction);
-        PrefetchMode prefetchMode =
-                or(value(options.cache.prefetch, PrefetchMode::parse), PrefetchMode.THRIFTY);
+        PrefetchMode prefetchMode = choice(options.cache.prefetch, PrefetchMode.THRIFTY);
         Optional<Settings.Training> training = training();
         SecurityFiles raftSecurity = raftSecurity();
         String rejection = Settings.reject(origins, nodes.list(), raftSecurity, objective);
@@ -76,7 +81,11 @@ final class SettingsReader {
         HostPort listen = listen(nodes, id);
         CertificateSource certificates = certificates(dataDirectory);
         Limits limits = limits(nodes, slabBytes);
-        Duration drainDelay = drainDelay(listen);
+        Duration drainDelay =
+                value(
+                        options.edge.drainDelay,
+                        Values.duration(Duration.ZERO, MAX_DRAIN_DELAY),
+                        listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY);
         LogSettings log = log();
         Optional<AccessLogSettings> accessLog = accessLog(dataDirectory, origins);
         configErrors.throwIfAny();
@@ -104,13 +113,14 @@ final class SettingsReader {
 
     private CacheObjective objective(Eviction eviction) {
 
-        CacheObjective objective = value(options.cache.objective, CacheObjective::parse);
+        CacheObjective objective =
+                value(options.cache.objective, Values.oneOf(CacheObjective.class));
         if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
             configErrors.add(
                     options.cache.objective.source(),
                     "only --eviction learned and ppo have an objective");
         }
-        return or(objective, CacheObjective.HITS);
+        return objective == null ? CacheObjective.HITS : objective;
     }
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {
@@ -122,10 +132,10 @@ final class SettingsReader {
         String ids =
                 String.join(
                         ", ", nodes.list().stream().map(m -> Integer.toString(m.id())).toList());
-        if (!raw.isSet() && nodes.list().size() == 1) {
+        if (raw.text() == null && nodes.list().size() == 1) {
             return nodes.list().getFirst().id();
         }
-        if (!raw.isSet()) {
+        if (raw.text() == null) {
             configErrors.add("--id", "required; " + nodesFile + " has nodes " + ids);
         } else if (id != null && nodes.find(id) == null) {
             configErrors.add(
@@ -137,10 +147,10 @@ final class SettingsReader {
 
     /** Also loads the files, so that errors in them are reported before the start. */
     private SecurityFiles raftSecurity() {
-        Path secret = value(options.node.raftSecretFile, SettingsReader::path);
-        Path certificate = value(options.node.raftTlsCert, SettingsReader::path);
-        Path key = value(options.node.raftTlsKey, SettingsReader::path);
-        Path authority = value(options.node.raftTlsCa, SettingsReader::path);
+        Path secret = value(options.node.raftSecretFile, Values::path);
+        Path certificate = value(options.node.raftTlsCert, Values::path);
+        Path key = value(options.node.raftTlsKey, Values::path);
+        Path authority = value(options.node.raftTlsCa, Values::path);
         TlsFiles tls = null;
         if (certificate != null && key != null && authority != null) {
             tls = new TlsFiles(certificate, key, authority);
@@ -183,17 +193,15 @@ final class SettingsReader {
     }
 
     private HostPort listen(Nodes nodes, int id) {
-        HostPort configured = value(options.edge.edgeListen, HostPort::parse);
-        if (configured != null) {
-            return configured;
-        }
+
         Nodes.Member member = nodes.find(id);
         HostPort edge = member == null ? null : member.edge();
-        return edge == null ? DEFAULT_LISTEN : edge;
+        return value(
+                options.edge.edgeListen, HostPort::parse, edge == null ? DEFAULT_LISTEN : edge);
     }
 
     private Path dataDirectory(int id) {
-        Path configured = value(options.node.dataDir, SettingsReader::path);
+        Path configured = value(options.node.dataDir, Values::path);
         if (configured != null) {
             return configured.toAbsolutePath().normalize();
         }
@@ -213,8 +221,8 @@ final class SettingsReader {
     }
 
     private CertificateSource certificates(Path dataDirectory) {
-        Path certificate = value(options.edge.tlsCert, SettingsReader::path);
-        Path key = value(options.edge.tlsKey, SettingsReader::path);
+        Path certificate = value(options.edge.tlsCert, Values::path);
+        Path key = value(options.edge.tlsKey, Values::path);
         if (certificate != null && key != null) {
             return new CertificateSource.Files(certificate, key);
         }
@@ -228,8 +236,7 @@ final class SettingsReader {
     }
 
     private Limits limits(Nodes nodes, long slabBytes) {
-        long largestObject =
-                Math.min(slabBytes / Settings.LARGEST_OBJECT_DIVISOR, Limit.MAX_BODY.max());
+        long largestObject = Math.min(slabBytes / LARGEST_OBJECT_DIVISOR, Limit.MAX_BODY.max());
         Map<Limit, Long> values = new EnumMap<>(Limit.class);
         values.put(Limit.MAX_BODY, largestObject);
         values.putAll(nodes.limits());
@@ -259,36 +266,20 @@ final class SettingsReader {
         String text = setting.substring(equals + 1).strip();
         Limit limit = Limit.ofKey(key);
         if (limit == null) {
-            String suggestion = Suggestion.of(key, LimitValues.KEYS);
+            String suggestion = Suggestion.of(key, Values.LIMIT_KEYS);
             configErrors.add(source, "unknown limit " + ConfigErrors.quoted(key) + suggestion);
             return;
         }
         try {
-            values.put(limit, LimitValues.parse(limit, text));
+            values.put(limit, Values.limit(limit, text));
         } catch (IllegalArgumentException e) {
             configErrors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
         }
     }
 
-    private Duration drainDelay(HostPort listen) {
-        Duration defaultValue = listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY;
-        return or(value(options.edge.drainDelay, SettingsReader::drainDelay), defaultValue);
-    }
-
-    private static Duration drainDelay(String text) {
-        Duration delay = Units.parseDuration(text);
-        if (delay.compareTo(MAX_DRAIN_DELAY) > 0) {
-            throw new IllegalArgumentException(
-                    "must be between 0s and " + Units.formatDuration(MAX_DRAIN_DELAY));
-        }
-        return delay;
-    }
-
     private Optional<Settings.Training> training() {
         Duration every =
-                or(
-                        value(options.cache.trainEvery, SettingsReader::trainingInterval),
-                        Duration.ZERO);
+                value(options.cache.trainEvery, SettingsReader::trainingInterval, Duration.ZERO);
         String program = System.getProperty(PROGRAM);
         if (program == null) {
             if (!every.isZero()) {
@@ -303,36 +294,27 @@ final class SettingsReader {
     }
 
     private static Duration trainingInterval(String text) {
-        if (text.equals("off")) {
-            return Duration.ZERO;
+        try {
+            return text.equals("off")
+                    ? Duration.ZERO
+                    : Values.duration(MIN_TRAINING_INTERVAL, MAX_TRAINING_INTERVAL).apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + ", or off", e);
         }
-        Duration every = Units.parseDuration(text);
-        if (every.compareTo(MIN_TRAINING_INTERVAL) < 0
-                || every.compareTo(MAX_TRAINING_INTERVAL) > 0) {
-            throw new IllegalArgumentException(
-                    "must be between "
-                            + Units.formatDuration(MIN_TRAINING_INTERVAL)
-                            + " and "
-                            + Units.formatDuration(MAX_TRAINING_INTERVAL)
-                            + ", or off");
-        }
-        return every;
+    }
+
+    private static long slabBytes(String text) {
+        return Values.parse(Limit.Unit.BYTES, MIN_SLAB_BYTES, MAX_SLAB_BYTES, text);
     }
 
     private LogSettings log() {
-        LogSettings levels =
-                or(value(options.log.logLevel, LogSettings::parseLevels), LogSettings.DEFAULTS);
-        return levels.with(
-                or(value(options.log.logFormat, LogSettings::parseFormat), levels.format()));
+        LogSettings.Format format = choice(options.log.logFormat, LogSettings.Format.PLAIN);
+        LogSettings defaults = LogSettings.parse("info", format);
+        return value(options.log.logLevel, text -> LogSettings.parse(text, format), defaults);
     }
 
     private Optional<AccessLogSettings> accessLog(Path dataDirectory, Origins origins) {
-        AccessLogSettings.Format format =
-                or(
-                        value(
-                                options.log.accessLogFormat,
-                                text -> LogSettings.parse(AccessLogSettings.Format.class, text)),
-                        AccessLogSettings.Format.JSON);
+        var format = choice(options.log.accessLogFormat, AccessLogSettings.Format.JSON);
         String target = options.log.accessLog.text();
         if (target == null) {
             return origins.listeners().isEmpty()
@@ -344,40 +326,29 @@ final class SettingsReader {
             case "off" -> Optional.empty();
             case "-" -> Optional.of(new AccessLogSettings(null, format));
             default ->
-                    Optional.ofNullable(value(options.log.accessLog, SettingsReader::path))
+                    Optional.ofNullable(value(options.log.accessLog, Values::path))
                             .map(file -> new AccessLogSettings(file, format));
         };
     }
 
-    private static long slabBytes(String text) {
-        long bytes = Units.parseSize(text);
-        if (bytes < Settings.MIN_SLAB_BYTES || bytes > Settings.MAX_SLAB_BYTES) {
-            throw new IllegalArgumentException(
-                    "must be between "
-                            + Units.formatSize(Settings.MIN_SLAB_BYTES)
-                            + " and "
-                            + Units.formatSize(Settings.MAX_SLAB_BYTES));
-        }
-        return bytes;
-    }
-
-    static Path path(String text) {
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException("must not be empty");
-        }
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException e) {
-            throw new IllegalArgumentException("not a valid path", e);
-        }
-    }
-
-    /** Parses an option; returns null if it is not set or invalid. */
+    /** Parses an option; returns null if it is not set, or if it is invalid and reported. */
     private <T> @Nullable T value(Options.Value option, Function<String, T> parser) {
-        return option.parse(parser, configErrors);
+        String text = option.text();
+        try {
+            return text == null ? null : parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            configErrors.add(
+                    option.source(),
+                    ConfigErrors.quoted(String.valueOf(text)) + ": " + e.getMessage());
+            return null;
+        }
     }
 
-    private static <T> T or(@Nullable T value, T defaultValue) {
-        return value == null ? defaultValue : value;
+    private <T> T value(Options.Value option, Function<String, T> parser, T defaultValue) {
+        return Objects.requireNonNullElse(value(option, parser), defaultValue);
+    }
+
+    private <E extends Enum<E>> E choice(Options.Value option, E defaultValue) {
+        return value(option, Values.oneOf(defaultValue.getDeclaringClass()), defaultValue);
     }
 }

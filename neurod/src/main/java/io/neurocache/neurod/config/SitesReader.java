@@ -16,9 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Reads {@code sites:} in origins.yaml: a list of sites, or in the short form a mapping of hosts to
@@ -31,19 +28,19 @@ final class SitesReader {
             RuleReader.keys(
                     "hosts", "share-hosts", "preset", "http", "cert", "key", "client-ca", "routes");
 
-    private final Path file;
-    private final String name;
-    private final ConfigErrors configErrors;
+    /** What a site does with requests without TLS. */
+    private enum Http {
+        REDIRECT,
+        SERVE
+    }
+
     private final RuleReader reader;
     private final Map<String, Site> sites = new LinkedHashMap<>();
     private final Map<String, CertificateSource.Files> certificates = new LinkedHashMap<>();
     private final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
     private final Map<String, Integer> lineOfHost = new HashMap<>();
 
-    SitesReader(Path file, ConfigErrors configErrors, RuleReader reader) {
-        this.file = file;
-        this.name = file.toString();
-        this.configErrors = configErrors;
+    SitesReader(RuleReader reader) {
         this.reader = reader;
     }
 
@@ -63,22 +60,15 @@ final class SitesReader {
     }
 
     void read(YamlMapping file) {
-        Node node = file.node("sites");
-        if (node instanceof SequenceNode sequence) {
-            sequence.getValue().forEach(this::readSite);
-        } else if (node instanceof MappingNode) {
-            readShortForm(node);
-        } else if (node != null) {
-            file.addAtValue(
-                    "sites", "sites must be a list of sites, not " + YamlMapping.describe(node));
+        YamlMapping hosts = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
+        if (hosts == null) {
+            file.forEach("sites", "a list of sites", "a site", SITE_KEYS, this::readSite);
+        } else {
+            readShortForm(hosts);
         }
     }
 
-    private void readShortForm(Node node) {
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "sites", List.of());
-        if (mapping == null) {
-            return;
-        }
+    private void readShortForm(YamlMapping mapping) {
         for (String key : mapping.names()) {
             List<OriginAddress> origins =
                     mapping.atMost(
@@ -96,39 +86,27 @@ final class SitesReader {
         }
     }
 
-    private void readSite(Node node) {
-        int before = configErrors.count();
-        YamlMapping mapping = YamlMapping.of(name, configErrors, node, "a site", SITE_KEYS);
-        if (mapping == null) {
-            return;
-        }
+    private void readSite(YamlMapping mapping) {
         mapping.require("hosts");
         if (!mapping.has("redirect")) {
             mapping.require("origin");
         }
         List<String> hosts = mapping.strings("hosts", SitesReader::host);
-        Boolean servesHttp = mapping.string("http", SitesReader::servesHttp);
+        boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
         CertificateSource.Files files = certificate(mapping, hosts);
-        Preset preset = mapping.string("preset", Preset::parse);
-        Path clientAuthority = clientAuthority(mapping, servesHttp != null && servesHttp);
+        Preset preset = mapping.string("preset", Values.oneOf(Preset.class));
+        Path clientAuthority = clientAuthority(mapping, servesHttp);
         Rule own =
                 sharingHosts(mapping, hosts, reader.read(mapping, defaults(mapping.line("hosts"))));
         List<Rule> routes =
                 reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
-        if (configErrors.count() == before) {
+        if (mapping.isValid()) {
             routes.addAll(
                     preset == null
                             ? List.of(own)
-                            : preset.around(own, mapping.line("preset"), configErrors));
-            reader.checkEffects(routes);
-            add(
-                    mapping,
-                    "hosts",
-                    new Site(
-                            hosts,
-                            servesHttp != null && servesHttp,
-                            clientAuthority != null,
-                            routes));
+                            : preset.around(own, mapping.line("preset"), mapping.errors()));
+            RuleReader.checkEffects(routes, mapping);
+            add(mapping, "hosts", new Site(hosts, servesHttp, clientAuthority != null, routes));
             if (clientAuthority != null) {
                 hosts.forEach(host -> clientAuthorities.put(host, clientAuthority));
             }
@@ -165,8 +143,8 @@ final class SitesReader {
      * relative to this file. The key may be in the same file as the certificate.
      */
     private CertificateSource.@Nullable Files certificate(YamlMapping site, List<String> hosts) {
-        Path certificateFile = site.string("cert", this::path);
-        Path keyFile = site.string("key", this::path);
+        Path certificateFile = site.string("cert", site::path);
+        Path keyFile = site.string("key", site::path);
         if (certificateFile == null) {
             if (keyFile != null) {
                 site.addAtKey("key", "key requires cert");
@@ -200,7 +178,7 @@ final class SitesReader {
 
     /** Reads the file with the authorities that sign the certificates of a site's clients. */
     private @Nullable Path clientAuthority(YamlMapping site, boolean servesHttp) {
-        Path file = site.string("client-ca", this::path);
+        Path file = site.string("client-ca", site::path);
         if (file == null) {
             return null;
         }
@@ -215,10 +193,6 @@ final class SitesReader {
             site.addAtValue("client-ca", String.valueOf(e.getMessage()));
         }
         return file;
-    }
-
-    private Path path(String text) {
-        return OriginsFile.path(file, text);
     }
 
     private void add(YamlMapping mapping, String key, Site site) {
@@ -239,13 +213,5 @@ final class SitesReader {
         boolean isWildcard = text.startsWith(WILDCARD);
         String bare = OriginsFile.host(isWildcard ? text.substring(WILDCARD.length()) : text);
         return isWildcard ? WILDCARD + bare : bare;
-    }
-
-    private static boolean servesHttp(String text) {
-        return switch (text) {
-            case "redirect" -> false;
-            case "serve" -> true;
-            default -> throw new IllegalArgumentException("must be redirect or serve");
-        };
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.cluster.server.ClusterServerConfig;
-import io.neurocache.edge.config.Units;
 import io.neurocache.raft.server.RaftServerConfig;
 import java.time.Duration;
 import java.util.List;
@@ -30,22 +29,10 @@ public record Timing(Duration electionTimeout, Duration lease) {
         Duration election =
                 timing.scalar(
                         ELECTION_TIMEOUT,
-                        text -> parse(text, RaftServerConfig.MIN_ELECTION_TIMEOUT));
-        Duration lease = timing.scalar(LEASE, text -> parse(text, MIN_LEASE));
+                        Values.duration(RaftServerConfig.MIN_ELECTION_TIMEOUT, MAX));
+        Duration lease = timing.scalar(LEASE, Values.duration(MIN_LEASE, MAX));
         return new Timing(
                 Objects.requireNonNullElse(election, DEFAULT.electionTimeout),
                 Objects.requireNonNullElse(lease, DEFAULT.lease));
-    }
-
-    private static Duration parse(String text, Duration min) {
-        Duration value = Units.parseDuration(text);
-        if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException(
-                    "must be between "
-                            + Units.formatDuration(min)
-                            + " and "
-                            + Units.formatDuration(MAX));
-        }
-        return value;
     }
 }

@@ -36,28 +36,31 @@ final class YamlFile {
     private static final int MAX_DEPTH = 20;
 
     private final String name;
+    private final String expected;
     private final ConfigErrors configErrors;
     private @Nullable Event last;
 
-    private YamlFile(String name, ConfigErrors configErrors) {
-        this.name = name;
+    private YamlFile(Path file, String expected, ConfigErrors configErrors) {
+        this.name = file.toString();
+        this.expected = expected;
         this.configErrors = configErrors;
     }
 
     /**
-     * Reads the tree. Returns null if errors were added or the document is empty.
+     * Reads the tree. Returns null if errors were added.
      *
-     * @param configErrors receives the errors of the file
+     * @param expected describes the content, for the error about an empty file
      */
-    static @Nullable Node read(Path file, ConfigErrors configErrors) {
-        YamlFile reader = new YamlFile(file.toString(), configErrors);
+    static @Nullable Node read(Path file, String expected, ConfigErrors configErrors) {
+        YamlFile reader = new YamlFile(file, expected, configErrors);
         @Nullable String text = reader.text(file);
         return text == null ? null : reader.compose(text);
     }
 
     /** Parses the text of a file, like {@link #read}. */
-    static @Nullable Node parse(Path file, String text, ConfigErrors configErrors) {
-        return new YamlFile(file.toString(), configErrors).compose(text);
+    static @Nullable Node parse(
+            Path file, String text, String expected, ConfigErrors configErrors) {
+        return new YamlFile(file, expected, configErrors).compose(text);
     }
 
     private @Nullable String text(Path file) {
@@ -89,7 +92,14 @@ final class YamlFile {
         int before = configErrors.count();
         try {
             checkEvents(yaml.parse(new StringReader(text)));
-            return configErrors.count() == before ? yaml.compose(new StringReader(text)) : null;
+            if (configErrors.count() > before) {
+                return null;
+            }
+            Node root = yaml.compose(new StringReader(text));
+            if (root == null) {
+                configErrors.add(name, "file is empty; expected " + expected);
+            }
+            return root;
         } catch (MarkedYAMLException e) {
             addSyntaxError(e);
         } catch (ReaderException e) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -21,24 +22,26 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * The keys and values of a YAML mapping. Readers return null for a missing or invalid value and add
- * an error for an invalid one. A caller reads all values first, then checks the number of errors.
+ * an error for an invalid one. A caller reads all values first, then checks {@link #isValid}.
  */
 final class YamlMapping implements Mapping {
     /** Keys whose values may be secrets. Errors end up in logs and events, so they omit those. */
     private static final Set<String> SECRET =
             Set.of("basic-auth", "request-headers", "header", "cookie", "query");
 
-    private final String file;
+    private final Path file;
     private final String subject;
     private final ConfigErrors configErrors;
+    private final int earlierErrors;
     private final Node mapping;
     private final Map<String, Node> values = new LinkedHashMap<>();
     private final Map<String, Node> keys = new LinkedHashMap<>();
 
-    private YamlMapping(String file, ConfigErrors configErrors, Node mapping, String subject) {
+    private YamlMapping(Path file, ConfigErrors configErrors, Node mapping, String subject) {
         this.subject = subject;
         this.file = file;
         this.configErrors = configErrors;
+        this.earlierErrors = configErrors.count();
         this.mapping = mapping;
     }
 
@@ -46,17 +49,20 @@ final class YamlMapping implements Mapping {
      * Reads a mapping.
      *
      * @param known the accepted keys; empty if the caller validates them
-     * @return null if the node is not a mapping
+     * @return null if the node is missing or not a mapping
      */
     static @Nullable YamlMapping of(
-            String file,
+            Path file,
             ConfigErrors configErrors,
-            Node node,
+            @Nullable Node node,
             String subject,
             Collection<String> known) {
+        if (node == null) {
+            return null;
+        }
         if (!(node instanceof MappingNode mappingNode)) {
             configErrors.add(
-                    file,
+                    file.toString(),
                     node.getStartMark(),
                     subject + " must be a mapping" + instead(subject, node));
             return null;
@@ -96,10 +102,6 @@ final class YamlMapping implements Mapping {
         return values.containsKey(key);
     }
 
-    @Nullable Node node(String key) {
-        return values.get(key);
-    }
-
     /** Returns whether a value is a certain text. */
     boolean isText(String key, String text) {
         return values.get(key) instanceof ScalarNode scalar && scalar.getValue().equals(text);
@@ -112,8 +114,45 @@ final class YamlMapping implements Mapping {
 
     @Override
     public @Nullable YamlMapping mapping(String key, Collection<String> known) {
+        return of(file, configErrors, values.get(key), key, known);
+    }
+
+    /**
+     * Visits the mappings in the list under a key.
+     *
+     * @param expected describes the list in errors, such as "a list of routes"
+     * @param item describes one mapping, such as "a route"
+     */
+    void forEach(
+            String key,
+            String expected,
+            String item,
+            List<String> known,
+            Consumer<YamlMapping> reader) {
         Node node = values.get(key);
-        return node == null ? null : of(file, configErrors, node, key, known);
+        if (node instanceof SequenceNode sequence) {
+            for (Node each : sequence.getValue()) {
+                YamlMapping found = of(file, configErrors, each, item, known);
+                if (found != null) {
+                    reader.accept(found);
+                }
+            }
+        } else if (node != null) {
+            addAt(node, key + " must be " + expected + ", not " + describe(node));
+        }
+    }
+
+    /** Returns whether no error was added since this mapping was read. */
+    boolean isValid() {
+        return configErrors.count() == earlierErrors;
+    }
+
+    ConfigErrors errors() {
+        return configErrors;
+    }
+
+    Path file() {
+        return file;
     }
 
     /** Returns the 1-based line of a key. */
@@ -206,7 +245,7 @@ final class YamlMapping implements Mapping {
 
     /** Parses a path, which is relative to the file of this mapping. */
     Path path(String text) {
-        return OriginsFile.path(Path.of(file), text);
+        return OriginsFile.path(file, text);
     }
 
     private boolean isString(String key, Node node) {
@@ -232,7 +271,7 @@ final class YamlMapping implements Mapping {
     }
 
     private void addAt(Node node, String message) {
-        configErrors.add(file, node.getStartMark(), message);
+        configErrors.add(file.toString(), node.getStartMark(), message);
     }
 
     private static String instead(String key, Node node) {

@@ -223,16 +223,14 @@ final class SettingsTest {
                 List.of(
                         "origins.yaml:1:1: unknown key \"x\"",
                         "--slab-size: \"1m\": must be between 8MiB and 256GiB",
-                        "--eviction: \"clock\": unknown eviction policy; accepted: lru, s3fifo,"
-                                + " gdsf, learned",
+                        "--eviction: \"clock\": must be lru, s3fifo, gdsf, learned or ppo",
                         "--edge-listen: \"8080\": no port",
                         "--tls-cert: requires --tls-key",
                         "--limit: \"idle\": must be KEY=VALUE",
                         "--limit: unknown limit \"idle-timeuot\" (did you mean \"idle-timeout\"?)",
                         "--limit: max-uri \"1\": must be a whole number with a unit",
                         "NEURO_DRAIN_DELAY: \"1h\": must be between 0s and 10m",
-                        "NEURO_LOG_LEVEL: \"loud\": \"loud\" is not valid; accepted: error,"
-                                + " warn")) {
+                        "NEURO_LOG_LEVEL: \"loud\": must be error, warn, info, debug or trace")) {
             assertTrue(errors.stream().anyMatch(f -> f.contains(expected)), expected + errors);
         }
     }

@@ -512,7 +512,7 @@ final class SitesReaderTest {
                 "redirect: new.example|must be a path or URL",
                 "redirect: /a 200|the status must be 301, 302, 303, 307 or 308",
                 "rewrite: https://a/|must be a path, such as /new/**",
-                "preset: joomla|must be wordpress, magento, drupal, nextjs",
+                "preset: joomla|must be wordpress, magento, drupal or nextjs",
                 "deny: example.com|must be an address or a range",
             })
     void rejectsInvalidRules(String rule, String message) throws Exception {
