@@ -1,12 +1,10 @@
 package io.neurocache.neuroctl;
 
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.GlobalOptions;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -41,24 +39,6 @@ final class Help {
             Exit codes:
             """;
 
-    static final String EXIT_CODES =
-            """
-              0    success
-              1    failure
-              2    wrong usage, or not confirmed
-              3    not found
-              4    temporary failure: try again later
-              5    unauthorized
-              6    unexpected current value (cas, put --if-absent)
-              7    unhealthy (status --check, doctor)
-              8    pending: some nodes may still serve the old content
-              130  interrupted
-              141  stdout closed by its reader
-            """;
-
-    /** Present in the jar, which Maven builds, but not among loose class files. */
-    private static final String RESOURCE = "/META-INF/maven/io.neurocache/neuroctl/pom.properties";
-
     private Help() {}
 
     /** Returns the help of the program. */
@@ -67,7 +47,7 @@ final class Help {
         for (Commands.Section section : Commands.SECTIONS) {
             text.append(block(section.heading(), section.commands().stream().map(Help::summary)));
         }
-        return text + SETTINGS + EXIT_CODES;
+        return text + SETTINGS + ExitCode.table();
     }
 
     /** Returns the help of the commands that start with a word. */
@@ -147,15 +127,5 @@ final class Help {
     private static String block(String heading, Stream<String> lines) {
         String text = lines.map(line -> "  " + line + "\n").collect(Collectors.joining());
         return text.isEmpty() ? "" : "\n" + heading + ":\n" + text;
-    }
-
-    static String version() throws IOException {
-        Properties properties = new Properties();
-        try (InputStream in = Help.class.getResourceAsStream(RESOURCE)) {
-            if (in != null) {
-                properties.load(in);
-            }
-        }
-        return properties.getProperty("version", "development");
     }
 }

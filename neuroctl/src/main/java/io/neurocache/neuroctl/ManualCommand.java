@@ -1,6 +1,8 @@
 package io.neurocache.neuroctl;
 
+import io.neurocache.base.Version;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
@@ -23,7 +25,7 @@ final class ManualCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
         Output out = io.out();
-        out.line(".TH NEUROCTL 1 \"\" \"NeuroCache " + Help.version() + "\"");
+        out.line(".TH NEUROCTL 1 \"\" \"NeuroCache " + Version.text() + "\"");
         out.line(".SH NAME\nneuroctl \\- command-line client for NeuroCache");
         out.line(".SH SYNOPSIS\n.B neuroctl\nCOMMAND [ARGUMENT...] [OPTION...]");
         out.line(".SH GLOBAL OPTIONS");
@@ -43,7 +45,7 @@ final class ManualCommand implements Action {
             }
         }
         out.line(".SH EXIT STATUS");
-        verbatim(Help.EXIT_CODES, out);
+        verbatim(ExitCode.table(), out);
     }
 
     private static void arguments(List<? extends ArgSpec> arguments, Output out)

@@ -1,8 +1,10 @@
 package io.neurocache.neuroctl;
 
+import io.neurocache.base.Version;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.client.RaftClientException.Reason;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -18,9 +20,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.SocketTimeoutException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
 
 /**
@@ -29,6 +33,10 @@ import picocli.CommandLine;
  */
 public final class Neuroctl {
     private static final char REPLACEMENT = '\ufffd';
+
+    /** After these, the server may not speak the protocol at all. */
+    private static final Set<Reason> NO_REPLY =
+            EnumSet.of(Reason.UNREACHABLE, Reason.TIMEOUT, Reason.PROTOCOL_ERROR);
 
     private final InputStream in;
     private final Output out;
@@ -65,36 +73,76 @@ public final class Neuroctl {
 
     /** Runs a command line and returns the exit code. */
     int run(List<String> args) {
-        boolean debug = args.contains("--debug");
+
         color = Color.of(args, environment, terminals.err());
         try {
             requireText(args);
             dispatch(args);
             out.flush();
-            return ExitCode.OK;
-        } catch (Output.OutputException e) {
-            return e.isBrokenPipe()
-                    ? ExitCode.BROKEN_PIPE
-                    : fail(ExitCode.FAILED, e, "check that the disk is not full", debug);
-        } catch (CommandException e) {
-            if (String.valueOf(e.getMessage()).isEmpty()) {
-                return flushed(e.exitCode());
-            }
-            return flushed(fail(e.exitCode(), e, e.hint().isEmpty() ? helpHint : e.hint(), debug));
-        } catch (RaftClientException e) {
-            if (isNoReply(e.reason()) && EdgeClient.isHttp(e.endpoint())) {
-                CommandException wrong =
-                        CommandException.failed(
-                                e.endpoint() + " is the HTTP port",
-                                "use the Raft port in --endpoints, 7000 by default");
-                return flushed(fail(wrong.exitCode(), wrong, wrong.hint(), debug));
-            }
-            return flushed(fail(code(e), e, hint(e), debug));
-        } catch (SocketTimeoutException e) {
-            return flushed(fail(ExitCode.TRY_LATER, e, "try again with a longer --timeout", debug));
+            return ExitCode.OK.number;
         } catch (IOException e) {
-            return fail(ExitCode.FAILED, e, "use --debug for a stack trace", debug);
+            if (e instanceof Output.OutputException output && output.isBrokenPipe()) {
+                return ExitCode.BROKEN_PIPE.number;
+            }
+            CommandException failure = explain(e);
+            if (!String.valueOf(failure.getMessage()).isEmpty()) {
+                err.println(color.red("error:") + " " + failure.getMessage());
+                err.println("hint: " + (failure.hint().isEmpty() ? helpHint : failure.hint()));
+                if (args.contains("--debug")) {
+                    e.printStackTrace(err);
+                }
+            }
+            return flushed(failure.exitCode()).number;
         }
+    }
+
+    /** Gives any failure an exit code and a hint. */
+    private static CommandException explain(IOException e) {
+        String message = String.valueOf(e.getMessage());
+        return switch (e) {
+            case CommandException known -> known;
+            case RaftClientException client -> explain(client);
+            case Output.OutputException _ ->
+                    CommandException.failed(message, "check that the disk is not full");
+            case SocketTimeoutException _ ->
+                    CommandException.tryLater(message, "try again with a longer --timeout");
+            default -> CommandException.failed(message, "use --debug for a stack trace");
+        };
+    }
+
+    private static CommandException explain(RaftClientException e) {
+        if (NO_REPLY.contains(e.reason()) && EdgeClient.isHttp(e.endpoint())) {
+            return CommandException.failed(
+                    e.endpoint() + " is the HTTP port",
+                    "use the Raft port in --endpoints, 7000 by default");
+        }
+        ExitCode code =
+                switch (e.reason()) {
+                    case UNREACHABLE, TIMEOUT, NO_LEADER, OVERLOADED -> ExitCode.TRY_LATER;
+                    case UNAUTHORIZED -> ExitCode.UNAUTHORIZED;
+                    case NOT_FOUND -> ExitCode.NOT_FOUND;
+                    case REJECTED, PROTOCOL_ERROR -> ExitCode.FAILED;
+                };
+        return new CommandException(code, e.getMessage() + " (" + e.endpoint() + ")", hint(e));
+    }
+
+    private static String hint(RaftClientException e) {
+        if (e.mayHaveHappened()) {
+            return "the request may have been applied; check before you retry it";
+        }
+        return switch (e.reason()) {
+            case UNREACHABLE ->
+                    "start a node, or use --endpoints or NEURO_ENDPOINTS to select others";
+            case TIMEOUT -> "try again, with a longer --timeout if the servers are far away";
+            case NO_LEADER -> "try again in a moment; neuroctl status shows the missing members";
+            case OVERLOADED -> "try again in a moment";
+            case UNAUTHORIZED ->
+                    "use --secret-file for the cluster's secret, or --tls-cert, --tls-key and"
+                            + " --tls-ca for certificates";
+            case NOT_FOUND -> "neuroctl cluster members lists the members";
+            case REJECTED -> "neuroctl status shows the cluster, and --help the arguments";
+            case PROTOCOL_ERROR -> "use the Raft port (7000), not the HTTP port";
+        };
     }
 
     /** Rejects arguments in which the JVM replaced characters that the locale does not have. */
@@ -108,7 +156,7 @@ public final class Neuroctl {
         }
     }
 
-    private int flushed(int code) {
+    private ExitCode flushed(ExitCode code) {
         try {
             out.flush();
             return code;
@@ -149,7 +197,7 @@ public final class Neuroctl {
         String name = invocation.name();
         List<String> rest = invocation.rest();
         if (name.equals("version") || (name.isEmpty() && rest.contains("--version"))) {
-            return "neuroctl " + Help.version() + "\n";
+            return "neuroctl " + Version.text() + "\n";
         }
         if (!Commands.group(name).isEmpty()) {
             return Help.group(name);
@@ -178,52 +226,5 @@ public final class Neuroctl {
             err.println(color.red("warning:") + " " + e.getMessage());
             return Settings.NO_CLIENT;
         }
-    }
-
-    private int fail(int code, IOException e, String hint, boolean debug) {
-        String where =
-                e instanceof RaftClientException client ? " (" + client.endpoint() + ")" : "";
-        err.println(color.red("error:") + " " + e.getMessage() + where);
-        err.println("hint: " + hint);
-        if (debug) {
-            e.printStackTrace(err);
-        }
-        return code;
-    }
-
-    /** Returns whether the server may not speak the protocol at all. */
-    private static boolean isNoReply(RaftClientException.Reason reason) {
-        return switch (reason) {
-            case UNREACHABLE, TIMEOUT, PROTOCOL_ERROR -> true;
-            case NO_LEADER, OVERLOADED, UNAUTHORIZED, NOT_FOUND, REJECTED -> false;
-        };
-    }
-
-    private static int code(RaftClientException e) {
-        return switch (e.reason()) {
-            case UNREACHABLE, TIMEOUT, NO_LEADER, OVERLOADED -> ExitCode.TRY_LATER;
-            case UNAUTHORIZED -> ExitCode.UNAUTHORIZED;
-            case NOT_FOUND -> ExitCode.NOT_FOUND;
-            case REJECTED, PROTOCOL_ERROR -> ExitCode.FAILED;
-        };
-    }
-
-    private static String hint(RaftClientException e) {
-        if (e.mayHaveHappened()) {
-            return "the request may have been applied; check before you retry it";
-        }
-        return switch (e.reason()) {
-            case UNREACHABLE ->
-                    "start a node, or use --endpoints or NEURO_ENDPOINTS to select others";
-            case TIMEOUT -> "try again, with a longer --timeout if the servers are far away";
-            case NO_LEADER -> "try again in a moment; neuroctl status shows the missing members";
-            case OVERLOADED -> "try again in a moment";
-            case UNAUTHORIZED ->
-                    "use --secret-file for the cluster's secret, or --tls-cert, --tls-key and"
-                            + " --tls-ca for certificates";
-            case NOT_FOUND -> "neuroctl cluster members lists the members";
-            case REJECTED -> "neuroctl status shows the cluster, and --help the arguments";
-            case PROTOCOL_ERROR -> "use the Raft port (7000), not the HTTP port";
-        };
     }
 }

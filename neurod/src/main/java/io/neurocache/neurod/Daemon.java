@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;

@@ -1,6 +1,9 @@
 package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.neurod.config.Settings;
@@ -17,10 +20,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,6 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns the directory itself. */
     public Path path() {
         return path;
     }
@@ -95,7 +95,6 @@ public final class DataDirectory implements AutoCloseable {
         return path.resolve("slab");
     }
 
-    /** Returns the slab's file. */
     public Path slabFile() {
         return slab().resolve("slab.dat");
     }
@@ -140,21 +139,22 @@ public final class DataDirectory implements AutoCloseable {
         return path.resolve("token");
     }
 
-    /** Opens a part. */
     interface Opener<T> {
         T open() throws IOException;
     }
 
-    /** Opens a part whose files can be deleted if they are damaged. */
-    static <T> T expendable(String what, Path files, Opener<T> opener) throws StartException {
+    /** Opens a part. A failure becomes an error with a hint. */
+    static <T> T openPart(String what, String hint, Opener<T> opener) throws StartException {
         try {
             return opener.open();
         } catch (IOException e) {
-            throw new StartException(
-                    "cannot open " + what + ": " + reason(e),
-                    "the node can do without its old content: delete " + files,
-                    e);
+            throw new StartException("cannot open " + what + ": " + reason(e), hint, e);
         }
+    }
+
+    /** Opens a part whose files can be deleted if they are damaged. */
+    static <T> T expendable(String what, Path files, Opener<T> opener) throws StartException {
+        return openPart(what, "the node can do without its old content: delete " + files, opener);
     }
 
     /** Releases the lock. The lock file stays, because deleting it would be a race. */
@@ -165,10 +165,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void create(Path path) throws IOException, StartException {
         if (!Files.exists(path)) {
-            Files.createDirectories(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(path, AtomicFiles.mode("rwx------"));
         }
         if (!Files.isDirectory(path)) {
             throw new StartException(
@@ -185,14 +182,7 @@ public final class DataDirectory implements AutoCloseable {
     private static FileChannel lock(Path path) throws IOException, StartException {
         Path file = path.resolve(LOCK_FILE);
         FileChannel channel =
-                FileChannel.open(
-                        file,
-                        Set.of(
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+                FileChannel.open(file, Set.of(CREATE, READ, WRITE), AtomicFiles.mode("rw-------"));
         try {
             if (tryLock(channel) == null) {
                 String owner = readSmall(file).strip();
@@ -244,20 +234,19 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Protects other directories, such as a home directory, from a mistyped path. */
     private static void rejectForeignContent(Path path) throws IOException, StartException {
-        List<String> foreign;
+        Optional<String> foreign;
         try (Stream<Path> entries = Files.list(path)) {
             foreign =
                     entries.map(entry -> String.valueOf(entry.getFileName()))
                             .filter(name -> !IGNORED_FILES.contains(name))
                             .sorted()
-                            .limit(1)
-                            .toList();
+                            .findFirst();
         }
-        if (!foreign.isEmpty()) {
+        if (foreign.isPresent()) {
             throw new StartException(
                     String.format(
                             "%s is not a data directory: it contains \"%s\" but no %s file",
-                            path, foreign.getFirst(), VERSION_FILE),
+                            path, foreign.get(), VERSION_FILE),
                     "choose an empty or new directory with --data-dir");
         }
     }

@@ -3,8 +3,7 @@ package io.neurocache.neurod;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
+import java.util.stream.Stream;
 
 /**
  * Returns unused heap to the operating system after a burst of work.
@@ -54,24 +53,16 @@ final class HeapTrim {
     }
 
     private static long committedBytes() {
-        long sum = 0;
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            sum += isOld(pool) ? pool.getUsage().getCommitted() : 0;
-        }
-        return sum;
+        return oldGeneration().mapToLong(pool -> pool.getUsage().getCommitted()).sum();
     }
 
     /** Returns what was live after the last collection. */
     static long liveBytes() {
-        long sum = 0;
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            MemoryUsage after = isOld(pool) ? pool.getCollectionUsage() : null;
-            sum += after == null ? 0 : after.getUsed();
-        }
-        return sum;
+        return oldGeneration().mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
     }
 
-    private static boolean isOld(MemoryPoolMXBean pool) {
-        return pool.getType() == MemoryType.HEAP && pool.getName().startsWith("Tenured");
+    private static Stream<MemoryPoolMXBean> oldGeneration() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getName().startsWith("Tenured"));
     }
 }

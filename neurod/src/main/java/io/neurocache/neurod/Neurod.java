@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import io.neurocache.base.Suggestion;
+import io.neurocache.base.Version;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.Settings;

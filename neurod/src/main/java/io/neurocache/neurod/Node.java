@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.Version;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
@@ -180,13 +181,7 @@ final class Node implements AutoCloseable {
                             data.history());
             clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
 
-            operators =
-                    new OperatorHandler(
-                            metrics,
-                            membership,
-                            clusterConfig,
-                            settings::parseClusterOrigins,
-                            data.path());
+            operators = new OperatorHandler(metrics, membership, clusterConfig, settings);
             edge.listen(
                     wasConfigured ? settings.routes() : Routes.PENDING,
                     certificates.own(),
@@ -212,17 +207,21 @@ final class Node implements AutoCloseable {
                 OriginOptions.defaults()
                         .withAuthorities(
                                 authorities.isEmpty() ? List.of() : List.of(Path.of(authorities)));
-        try {
-            Edge opened =
-                    Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
-            report(opened.recovery());
-            return opened;
-        } catch (IOException e) {
-            throw new StartException(
-                    "cannot open the slab: " + DataDirectory.reason(e),
-                    "see --slab-size and --data-dir",
-                    e);
-        }
+        Edge opened =
+                DataDirectory.openPart(
+                        "the slab",
+                        "see --slab-size and --data-dir",
+                        () ->
+                                Edge.open(
+                                        config,
+                                        slab,
+                                        eviction::open,
+                                        origins,
+                                        cluster,
+                                        catalog,
+                                        observers));
+        report(opened.recovery());
+        return opened;
     }
 
     private static void report(RecoveryReport found) {
@@ -339,14 +338,11 @@ final class Node implements AutoCloseable {
         if (settings.accessLog().isEmpty()) {
             return Optional.empty();
         }
-        try {
-            return Optional.of(AccessLog.open(settings.accessLog().get(), Clock.systemUTC()));
-        } catch (IOException e) {
-            throw new StartException(
-                    "cannot open the access log: " + DataDirectory.reason(e),
-                    "see --access-log in neurod --help",
-                    e);
-        }
+        return Optional.of(
+                DataDirectory.openPart(
+                        "the access log",
+                        "see --access-log in neurod --help",
+                        () -> AccessLog.open(settings.accessLog().get(), Clock.systemUTC())));
     }
 
     private void startRaft(ClusterListener listener, CacheListener cache) throws StartException {

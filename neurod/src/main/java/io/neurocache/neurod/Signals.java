@@ -1,8 +1,10 @@
 package io.neurocache.neurod;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 
 /**
  * Installs handlers for operating system signals.
@@ -27,30 +29,18 @@ final class Signals {
             Class<?> signalType = Class.forName("sun.misc.Signal");
             Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
             Object signal = signalType.getConstructor(String.class).newInstance(name);
+            MethodHandle run =
+                    MethodHandles.publicLookup()
+                            .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+                            .bindTo(handler);
             Object proxy =
-                    Proxy.newProxyInstance(
-                            Signals.class.getClassLoader(),
-                            new Class<?>[] {handlerType},
-                            (self, method, arguments) -> invoke(handler, self, method, arguments));
+                    MethodHandleProxies.asInterfaceInstance(
+                            handlerType, MethodHandles.dropArguments(run, 0, signalType));
             signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, proxy);
         } catch (InvocationTargetException e) {
             throw new IllegalArgumentException("cannot handle SIG" + name, e.getCause());
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("this JVM does not provide sun.misc.Signal", e);
         }
-    }
-
-    /** Implements the interface's one method and the methods that a proxy inherits from Object. */
-    @SuppressWarnings("ReferenceEquality") // Calling equals would recurse.
-    private static Object invoke(Runnable handler, Object self, Method method, Object[] arguments) {
-        return switch (method.getName()) {
-            case "handle" -> {
-                handler.run();
-                yield self;
-            }
-            case "equals" -> self == arguments[0];
-            case "hashCode" -> System.identityHashCode(self);
-            default -> "signal handler";
-        };
     }
 }

@@ -1,12 +1,12 @@
 package io.neurocache.neuroctl.access;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.Pem;
 import io.neurocache.base.x509.SubjectNames;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.OutputFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -73,7 +73,7 @@ public final class CertInitCommand implements Action {
         }
         requireAbsent(hosts);
         requireAbsent(isNew ? List.of(AUTHORITY, OPERATOR) : List.of());
-        Files.createDirectories(directory, OutputFiles.mode("rwx------"));
+        Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
         try {
             CertificateIssuer.Authority authority = isNew ? createAuthority() : readAuthority();
             for (Map.Entry<String, SubjectNames> host : subjects.entrySet()) {
@@ -167,7 +167,7 @@ public final class CertInitCommand implements Action {
 
     private void write(Path file, String text, String mode) throws IOException {
         // Fails if another process has created the file since.
-        Files.writeString(Files.createFile(file, OutputFiles.mode(mode)), text);
+        Files.writeString(Files.createFile(file, AtomicFiles.mode(mode)), text);
         written.add(file.toString());
     }
 

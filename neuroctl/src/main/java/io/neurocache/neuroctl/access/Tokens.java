@@ -7,7 +7,6 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.CommandException;
-import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import java.util.List;
@@ -45,8 +44,7 @@ final class Tokens {
                 return;
             }
         }
-        throw new CommandException(
-                ExitCode.TRY_LATER, "others keep changing the tokens", "try again in a moment");
+        throw CommandException.tryLater("others keep changing the tokens", "try again in a moment");
     }
 
     /** Waits until all nodes use what was written, and names those that do not. */

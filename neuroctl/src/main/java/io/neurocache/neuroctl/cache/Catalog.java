@@ -7,6 +7,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.IoConsumer;
 import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.command.ReadOption;
 import io.neurocache.raft.ByteString;
@@ -46,19 +47,13 @@ final class Catalog {
         }
     }
 
-    /** Receives entries of the catalog. */
-    @FunctionalInterface
-    interface ItemConsumer {
-        void accept(Item item) throws IOException;
-    }
-
     /**
      * Passes up to {@code limit} cached objects to the consumer, in key order.
      *
      * @param after only keys after this one; empty for all
      * @return whether there are more
      */
-    boolean forEach(ByteString prefix, String after, int limit, Io io, ItemConsumer consumer)
+    boolean forEach(ByteString prefix, String after, int limit, Io io, IoConsumer<Item> consumer)
             throws IOException {
         ByteString last = ByteString.utf8(after);
         int left = limit;

@@ -4,7 +4,6 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
-import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -58,7 +57,7 @@ public final class ClusterAddCommand implements Action {
                     "see neuroctl cluster members; if it is a learner, run neuroctl cluster promote %d once it has caught up"
                             .formatted(id);
             String message = "n%d was not confirmed as a voter: %s".formatted(id, e.getMessage());
-            throw new CommandException(ExitCode.TRY_LATER, message, hint).causedBy(e);
+            throw CommandException.tryLater(message, hint).causedBy(e);
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.neurocache.neuroctl.cluster;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.cluster.recovery.ClusterRecovery.Restored;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.OutputFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class SnapshotRestoreCommand implements Action {
 
     private static void create(Path directory) throws IOException {
         if (!Files.exists(directory)) {
-            Files.createDirectories(directory, OutputFiles.mode("rwx------"));
+            Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
         }
         try (Stream<Path> files = Files.list(directory)) {
             if (files.findAny().isPresent()) {

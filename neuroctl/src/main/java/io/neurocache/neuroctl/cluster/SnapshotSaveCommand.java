@@ -1,5 +1,6 @@
 package io.neurocache.neuroctl.cluster;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
@@ -53,7 +54,7 @@ public final class SnapshotSaveCommand implements Action {
             try {
                 // A snapshot contains all values of the cluster.
                 OutputFiles.write(
-                        to, out -> download(index, out, io), OutputFiles.mode("rw-------"));
+                        to, out -> download(index, out, io), AtomicFiles.mode("rw-------"));
                 io.info("saved " + bytes + " bytes to " + to);
                 return new Saved(index, to.toString(), bytes);
             } catch (RaftClientException e) {

@@ -53,11 +53,7 @@ public record CacheName(String scheme, String host, String target) {
             if (b > ' ' && b < 0x7f) {
                 to.append((char) b);
             } else {
-                to.append('%')
-                        .append(
-                                Integer.toHexString(0x100 | (b & 0xff))
-                                        .substring(1)
-                                        .toUpperCase(Locale.ROOT));
+                to.append("%%%02X".formatted(b));
             }
         }
         return to.toString();

@@ -6,10 +6,10 @@ import java.io.IOException;
 public final class CommandException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final int exitCode;
+    private final ExitCode exitCode;
     private final String hint;
 
-    public CommandException(int exitCode, String message, String hint) {
+    public CommandException(ExitCode exitCode, String message, String hint) {
         super(message);
         this.exitCode = exitCode;
         this.hint = hint;
@@ -18,6 +18,11 @@ public final class CommandException extends IOException {
     /** Creates a permanent failure. */
     public static CommandException failed(String message, String hint) {
         return new CommandException(ExitCode.FAILED, message, hint);
+    }
+
+    /** Creates a temporary failure. */
+    public static CommandException tryLater(String message, String hint) {
+        return new CommandException(ExitCode.TRY_LATER, message, hint);
     }
 
     /** Creates an error for wrong usage, whose hint is the help of the command. */
@@ -34,7 +39,7 @@ public final class CommandException extends IOException {
     }
 
     /** Ends a command without a message, because its output already shows what is wrong. */
-    public static CommandException silent(int exitCode) {
+    public static CommandException silent(ExitCode exitCode) {
         return new CommandException(exitCode, "", "");
     }
 
@@ -52,7 +57,7 @@ public final class CommandException extends IOException {
         return this;
     }
 
-    public int exitCode() {
+    public ExitCode exitCode() {
         return exitCode;
     }
 

@@ -51,8 +51,7 @@ public record Contexts(
             return contexts.parse(Files.readAllLines(file));
         } catch (IOException e) {
             contexts.errors.add(
-                    new CommandException(
-                            ExitCode.FAILED, file + ": cannot read: " + e.getMessage(), HINT));
+                    CommandException.failed(file + ": cannot read: " + e.getMessage(), HINT));
             return contexts;
         }
     }

@@ -261,8 +261,7 @@ public final class EdgeClient {
     }
 
     private static CommandException cannotConnect(List<String> errors) {
-        return new CommandException(
-                ExitCode.TRY_LATER,
+        return CommandException.tryLater(
                 errors.isEmpty()
                         ? "the members have no edge addresses"
                         : "cannot connect to an edge (" + String.join("; ", errors) + ")",
@@ -276,8 +275,7 @@ public final class EdgeClient {
     }
 
     private CommandException noResponse(IOException e) {
-        return new CommandException(
-                ExitCode.TRY_LATER,
+        return CommandException.tryLater(
                 "no response from the edge (" + edge + ": " + e.getMessage() + ")",
                 "the request may have been applied; check before you retry it");
     }
@@ -356,8 +354,7 @@ public final class EdgeClient {
                                 ExitCode.CAS_FAILED,
                                 text,
                                 "neuroctl cache get prints the current object");
-                case 429, 502, 503, 504 ->
-                        new CommandException(ExitCode.TRY_LATER, text, "try again in a moment");
+                case 429, 502, 503, 504 -> CommandException.tryLater(text, "try again in a moment");
                 default ->
                         CommandException.failed(
                                 text + " (" + edge + ", status " + status + ")",

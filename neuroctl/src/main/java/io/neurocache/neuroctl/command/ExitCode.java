@@ -1,36 +1,35 @@
 package io.neurocache.neuroctl.command;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** The exit codes of {@code neuroctl}; scripts rely on them. */
-public final class ExitCode {
-    /** Success. */
-    public static final int OK = 0;
+public enum ExitCode {
+    OK(0, "success"),
+    FAILED(1, "failure"),
+    USAGE(2, "wrong usage, or not confirmed"),
+    NOT_FOUND(3, "not found"),
+    TRY_LATER(4, "temporary failure: try again later"),
+    UNAUTHORIZED(5, "unauthorized"),
+    CAS_FAILED(6, "unexpected current value (cas, put --if-absent)"),
+    UNHEALTHY(7, "unhealthy (status --check, doctor)"),
+    PENDING(8, "pending: some nodes may still serve the old content"),
+    // 128 plus the number of the signal. The JVM sets the first one itself.
+    INTERRUPTED(130, "interrupted"),
+    BROKEN_PIPE(141, "stdout closed by its reader");
 
-    /** Permanent failure: an invalid key or request, a server error, or a file. */
-    public static final int FAILED = 1;
+    public final int number;
+    private final String meaning;
 
-    /** Wrong usage, or not confirmed. */
-    public static final int USAGE = 2;
+    ExitCode(int number, String meaning) {
+        this.number = number;
+        this.meaning = meaning;
+    }
 
-    /** The key, object, member or context does not exist. */
-    public static final int NOT_FOUND = 3;
-
-    /** Temporary failure: unreachable, no leader, timeout or overloaded. */
-    public static final int TRY_LATER = 4;
-
-    /** Missing or invalid credentials. */
-    public static final int UNAUTHORIZED = 5;
-
-    /** The current value is not the expected one. */
-    public static final int CAS_FAILED = 6;
-
-    /** The cluster is not healthy. */
-    public static final int UNHEALTHY = 7;
-
-    /** The change is committed, but some nodes may still serve the old content. */
-    public static final int PENDING = 8;
-
-    /** The reader closed stdout: 128 plus the number of SIGPIPE. */
-    public static final int BROKEN_PIPE = 141;
-
-    private ExitCode() {}
+    /** Returns all codes with their meanings, for the help. */
+    public static String table() {
+        return Stream.of(values())
+                .map(each -> "  %-4d %s\n".formatted(each.number, each.meaning))
+                .collect(Collectors.joining());
+    }
 }

@@ -89,8 +89,12 @@ public record Io(
     /** Shows what was printed, and waits. */
     public void pause(int seconds) throws IOException {
         out.flush();
+        sleep(seconds * 1000L);
+    }
+
+    public static void sleep(long millis) throws ClosedByInterruptException {
         try {
-            Thread.sleep(seconds * 1000L);
+            Thread.sleep(millis);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new ClosedByInterruptException();

@@ -83,7 +83,13 @@ public final class Json {
 
     /** Returns JSON without a line break. */
     static String line(Object value) throws IOException {
-        return CONTROL.matcher(MAPPER.writeValueAsString(value))
+        return escape(CONTROL, MAPPER.writeValueAsString(value));
+    }
+
+    /** Escapes some characters as JSON does. */
+    static String escape(Pattern characters, String text) {
+        return characters
+                .matcher(text)
                 .replaceAll(match -> "\\\\u%04x".formatted((int) match.group().charAt(0)));
     }
 

@@ -5,15 +5,17 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Stdout, for data. Unlike {@link System#out}, it reports errors. */
 public final class Output {
     private static final int CHUNK_BYTES = 64 << 10;
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private final OutputStream stream;
 
@@ -21,10 +23,9 @@ public final class Output {
         this.stream = new BufferedOutputStream(stream);
     }
 
-    /** Writes bytes unchanged. */
     public void bytes(ByteString byteString) throws OutputException {
         try {
-            stream.write(byteString.array());
+            stream.write(byteString.backing(), byteString.offset(), byteString.length());
         } catch (IOException e) {
             throw new OutputException(e);
         }
@@ -34,15 +35,10 @@ public final class Output {
     public void bytes(InputStream from) throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
         for (int n = from.read(chunk); n >= 0; n = from.read(chunk)) {
-            try {
-                stream.write(chunk, 0, n);
-            } catch (IOException e) {
-                throw new OutputException(e);
-            }
+            bytes(ByteString.wrap(chunk, 0, n));
         }
     }
 
-    /** Writes text. */
     public void text(String text) throws OutputException {
         bytes(ByteString.utf8(text));
     }
@@ -52,7 +48,6 @@ public final class Output {
         text(text + "\n");
     }
 
-    /** Writes lines. */
     public void lines(List<String> lines) throws OutputException {
         for (String line : lines) {
             line(line);
@@ -103,20 +98,11 @@ public final class Output {
 
     /** Returns a value as text for people, with control characters escaped. */
     public static String printable(ByteString value) {
-        String text = new String(value.array(), StandardCharsets.UTF_8);
+        String text = value.text();
         if (!ByteString.utf8(text).equals(value)) {
             return "(" + value.length() + " bytes of binary data)";
         }
-        StringBuilder shown = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (Character.isISOControl(c)) {
-                shown.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
-            } else {
-                shown.append(c);
-            }
-        }
-        return shown.toString();
+        return Json.escape(CONTROL, text);
     }
 
     /** An error while writing to stdout. */

@@ -11,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,23 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class OutputFiles {
     private OutputFiles() {}
 
-    /** Returns a mode for new files, such as "rw-------". */
-    public static FileAttribute<?> mode(String permissions) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
-    }
-
-    /** Writes the content of a file. */
-    @FunctionalInterface
-    public interface Content {
-        void writeTo(OutputStream out) throws IOException;
-    }
-
     /**
      * Writes a file.
      *
      * @param mode of a new file; by default the umask decides
      */
-    public static void write(Path file, Content content, FileAttribute<?>... mode)
+    public static void write(Path file, IoConsumer<OutputStream> content, FileAttribute<?>... mode)
             throws IOException {
         try {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -66,7 +54,8 @@ public final class OutputFiles {
                 : file;
     }
 
-    private static void replace(Path file, Content content, FileAttribute<?>... newMode)
+    private static void replace(
+            Path file, IoConsumer<OutputStream> content, FileAttribute<?>... newMode)
             throws IOException {
         String name = ".neuroctl-" + ProcessHandle.current().pid() + ".part";
         Path temporary = file.resolveSibling(name);
@@ -103,10 +92,11 @@ public final class OutputFiles {
         return hasSameOwner ? old.permissions() : null;
     }
 
-    private static void fill(Path file, Content content, StandardOpenOption... options)
+    private static void fill(
+            Path file, IoConsumer<OutputStream> content, StandardOpenOption... options)
             throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file, options))) {
-            content.writeTo(out);
+            content.accept(out);
         }
     }
 }

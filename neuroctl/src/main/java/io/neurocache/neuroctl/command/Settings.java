@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +23,13 @@ import org.jspecify.annotations.Nullable;
  * default.
  */
 public final class Settings {
+    private static final String LOCAL = "127.0.0.1:7000";
+
     /** For commands that contact no server. */
     public static final ClientConfig NO_CLIENT =
-            new ClientConfig(Endpoint.list(Key.ENDPOINTS.defaultValue), Duration.ofSeconds(1));
+            new ClientConfig(Endpoint.list(LOCAL), Duration.ofSeconds(1));
+
+    private static final Pattern TIME = Pattern.compile("(\\d{1,7})(ms|s|m|)");
 
     private final GlobalOptions options;
     private final String timeout;
@@ -32,23 +39,20 @@ public final class Settings {
 
     /** A setting that a context can store. */
     public enum Key {
-        ENDPOINTS("endpoints", "NEURO_ENDPOINTS", "127.0.0.1:7000", false),
-        TIMEOUT("timeout", "NEURO_TIMEOUT", "", false),
-        SECRET_FILE("secret-file", "NEURO_RAFT_SECRET_FILE", "", true),
-        TLS_CERT("tls-cert", "NEURO_RAFT_TLS_CERT", "", true),
-        TLS_KEY("tls-key", "NEURO_RAFT_TLS_KEY", "", true),
-        TLS_CA("tls-ca", "NEURO_RAFT_TLS_CA", "", true),
-        TOKEN_FILE("token-file", "NEURO_TOKEN_FILE", "", true);
+        ENDPOINTS("NEURO_ENDPOINTS", false),
+        TIMEOUT("NEURO_TIMEOUT", false),
+        SECRET_FILE("NEURO_RAFT_SECRET_FILE", true),
+        TLS_CERT("NEURO_RAFT_TLS_CERT", true),
+        TLS_KEY("NEURO_RAFT_TLS_KEY", true),
+        TLS_CA("NEURO_RAFT_TLS_CA", true),
+        TOKEN_FILE("NEURO_TOKEN_FILE", true);
 
-        private final String text;
+        private final String text = name().toLowerCase(Locale.ROOT).replace('_', '-');
         private final String variable;
-        private final String defaultValue;
         private final boolean isFile;
 
-        Key(String text, String variable, String defaultValue, boolean isFile) {
-            this.text = text;
+        Key(String variable, boolean isFile) {
             this.variable = variable;
-            this.defaultValue = defaultValue;
             this.isFile = isFile;
         }
 
@@ -85,7 +89,8 @@ public final class Settings {
         }
         String saved = context.get(key.text);
         return saved == null
-                ? new Value(key == Key.TIMEOUT ? timeout : key.defaultValue, "default")
+                ? new Value(
+                        key == Key.TIMEOUT ? timeout : key == Key.ENDPOINTS ? LOCAL : "", "default")
                 : new Value(saved, "context " + contextName());
     }
 
@@ -213,22 +218,16 @@ public final class Settings {
     }
 
     private static Duration duration(String text) {
-        int digits = 0;
-        while (digits < text.length() && Character.isDigit(text.charAt(digits))) {
-            digits++;
-        }
-        if (digits == 0 || digits > 7) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
             throw new IllegalArgumentException(
                     "invalid time \"" + text + "\"; use a value such as 5s or 500ms");
         }
-        long number = Long.parseLong(text.substring(0, digits));
-        return switch (text.substring(digits)) {
+        long number = Long.parseLong(time.group(1));
+        return switch (time.group(2)) {
             case "ms" -> Duration.ofMillis(number);
-            case "s", "" -> Duration.ofSeconds(number);
             case "m" -> Duration.ofMinutes(number);
-            default ->
-                    throw new IllegalArgumentException(
-                            "invalid time \"" + text + "\"; use a value such as 5s or 500ms");
+            default -> Duration.ofSeconds(number);
         };
     }
 }

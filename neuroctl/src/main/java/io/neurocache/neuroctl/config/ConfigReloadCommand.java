@@ -28,7 +28,7 @@ public final class ConfigReloadCommand implements Action {
     @Mixin final EdgeOption edge = new EdgeOption();
 
     private final List<Reloaded> nodes = new ArrayList<>();
-    private int exitCode = ExitCode.OK;
+    private ExitCode exitCode = ExitCode.OK;
 
     /** What a node did with its files. If it does not use them, the message has their errors. */
     private record Reloaded(String node, boolean ok, String message) {}
@@ -67,8 +67,8 @@ public final class ConfigReloadCommand implements Action {
                 response.text().strip());
     }
 
-    private void add(String name, int code, String message) {
+    private void add(String name, ExitCode code, String message) {
         nodes.add(new Reloaded(name, code == ExitCode.OK, message));
-        exitCode = Math.max(exitCode, code);
+        exitCode = code.number > exitCode.number ? code : exitCode;
     }
 }

@@ -4,6 +4,7 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.neuroctl.command.IoConsumer;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 
@@ -15,18 +16,14 @@ import java.io.IOException;
  * @param after only keys after this one; empty for all
  */
 record KeyPager(ByteString prefix, ByteString after, boolean keysOnly, Consistency read) {
-    /** Receives the keys. */
-    @FunctionalInterface
-    interface ItemConsumer {
-        void accept(Reply.Item item) throws IOException;
-    }
 
     /**
      * Passes up to {@code limit} keys to the consumer, in order.
      *
      * @return whether there are more
      */
-    boolean forEach(RaftClient client, int limit, ItemConsumer consumer) throws IOException {
+    boolean forEach(RaftClient client, int limit, IoConsumer<Reply.Item> consumer)
+            throws IOException {
         ByteString last = after;
         int left = limit;
         while (true) {

@@ -1,7 +1,5 @@
 package io.neurocache.neuroctl.keys;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.cluster.client.CasResult;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.Limits;
@@ -21,7 +19,7 @@ final class Keys {
     /** A value in JSON: text or, if it is not UTF-8, base64 with an "encoding", as on the wire. */
     record Value(String value, @Nullable String encoding) {
         static Value of(ByteString bytes) {
-            String text = new String(bytes.array(), UTF_8);
+            String text = bytes.text();
             return ByteString.utf8(text).equals(bytes)
                     ? new Value(text, null)
                     : new Value(Base64.getEncoder().encodeToString(bytes.array()), "base64");

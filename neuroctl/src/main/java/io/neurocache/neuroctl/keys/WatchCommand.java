@@ -11,7 +11,6 @@ import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -121,7 +120,9 @@ public final class WatchCommand implements Action {
         } else {
             Change json =
                     new Change(
-                            change, text(name), change.equals("put") ? Keys.Value.of(value) : null);
+                            change,
+                            name.text(),
+                            change.equals("put") ? Keys.Value.of(value) : null);
             io.data(json, List.of(change + "\t" + json.key() + "\t" + Output.printable(value)));
         }
     }
@@ -132,11 +133,11 @@ public final class WatchCommand implements Action {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", command);
         builder.inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
         builder.environment().put("NEURO_WATCH_EVENT", change);
-        builder.environment().put("NEURO_WATCH_KEY", text(key));
+        builder.environment().put("NEURO_WATCH_KEY", key.text());
         // Linux limits a variable to 128 KiB, and it cannot contain a zero.
         builder.environment().remove("NEURO_WATCH_VALUE");
-        if (value.length() <= MAX_VARIABLE_BYTES && text(value).indexOf('\0') < 0) {
-            builder.environment().put("NEURO_WATCH_VALUE", text(value));
+        if (value.length() <= MAX_VARIABLE_BYTES && value.text().indexOf('\0') < 0) {
+            builder.environment().put("NEURO_WATCH_VALUE", value.text());
         }
         Process process = builder.start();
         try (OutputStream in = process.getOutputStream()) {
@@ -157,9 +158,5 @@ public final class WatchCommand implements Action {
                     "the command exited with " + status + " for " + Output.printable(key),
                     "add \"|| true\" to it to continue after a failure");
         }
-    }
-
-    private static String text(ByteString bytes) {
-        return new String(bytes.array(), StandardCharsets.UTF_8);
     }
 }

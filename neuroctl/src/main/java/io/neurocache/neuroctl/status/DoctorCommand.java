@@ -20,7 +20,6 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -254,7 +253,7 @@ public final class DoctorCommand implements Action {
         ByteString key = ByteString.utf8("neurocache/config/nodes/" + id);
         Optional<Reply.Found> found = io.client().get(key, Consistency.STALE);
         if (found.isPresent()) {
-            String text = new String(found.get().value().array(), StandardCharsets.UTF_8);
+            String text = found.get().value().text();
             String[] report = text.split(" ", 2);
             String problem = report.length < 2 ? "" : report[1];
             add(

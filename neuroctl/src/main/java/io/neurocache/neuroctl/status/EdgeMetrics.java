@@ -43,25 +43,23 @@ record EdgeMetrics(
     }
 
     /** No numbers are available. */
-    static final EdgeMetrics NONE =
-            new EdgeMetrics(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, List.of());
+    static final EdgeMetrics NONE = unknown();
 
     /** The edge wants a token. */
     private static final EdgeMetrics DENIED =
-            new EdgeMetrics(
-                    Double.NaN,
-                    Double.NaN,
-                    Double.NaN,
-                    Double.NaN,
-                    Double.NaN,
-                    List.of(
-                            new Problem(
-                                    "token",
-                                    "warning",
-                                    "Edges show their numbers only with a token.",
-                                    "See --token-file and neuroctl token create.")));
+            unknown(
+                    new Problem(
+                            "token",
+                            "warning",
+                            "Edges show their numbers only with a token.",
+                            "See --token-file and neuroctl token create."));
 
     private static final int TIMEOUT_MILLIS = 1000;
+
+    private static EdgeMetrics unknown(Problem... problems) {
+        double none = Double.NaN;
+        return new EdgeMetrics(none, none, none, none, none, List.of(problems));
+    }
 
     /** Fetches the numbers; {@link #NONE} if the edge does not respond or denies access. */
     static EdgeMetrics fetch(String edge, Io io) {

@@ -7,7 +7,6 @@ import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.EdgeOption;
-import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Json;
 import java.io.BufferedReader;
@@ -183,10 +182,8 @@ public final class EventsCommand implements Action {
                 }
             }
         }
-        throw new CommandException(
-                ExitCode.TRY_LATER,
-                "the node ended the stream",
-                "use --edge to select another one");
+        throw CommandException.tryLater(
+                "the node ended the stream", "use --edge to select another one");
     }
 
     private static void record(String line, Writer recording) throws IOException {

@@ -216,12 +216,7 @@ record Health(List<Node> nodes, List<String> behind) {
         long end = System.nanoTime() + CATCH_UP_NANOS;
         List<Node> behind = nodes.stream().filter(node -> node.isBehind(leader)).toList();
         while (!behind.isEmpty() && System.nanoTime() - end < 0) {
-            try {
-                Thread.sleep(POLL_MILLIS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new ClosedByInterruptException();
-            }
+            Io.sleep(POLL_MILLIS);
             List<Node> still = new ArrayList<>();
             for (Node node : behind) {
                 Node current = query(node.name(), node.address(), node.votes(), "", io);

@@ -1,5 +1,6 @@
 package io.neurocache.neuroctl.status;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -61,7 +62,7 @@ record SupportBundle(List<Reply.Member> members, boolean hasProfiles, Io io) {
                     }
                     zip.finish();
                 },
-                OutputFiles.mode("rw-------"));
+                AtomicFiles.mode("rw-------"));
         io.info("wrote " + file + "; look through it before you send it, as it names your hosts");
     }
 

@@ -15,7 +15,6 @@ import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -233,10 +232,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                     host);
         } else if (!stored.text().isEmpty()) {
             Path file = Acme.file(directory, host);
-            Files.createDirectories(
-                    file.resolveSibling("."),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(file.resolveSibling("."), AtomicFiles.mode("rwx------"));
             if (!Files.exists(file) || !Files.readString(file).equals(stored.text())) {
                 AtomicFiles.writeSecret(file, stored.text().getBytes(US_ASCII));
                 isNew = true;

@@ -10,6 +10,7 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ final class ConfigApi {
 
     private final ClusterConfig config;
     private final EdgeMembership members;
-    private final OperatorHandler.ConfigCheck check;
+    private final Settings settings;
 
     private final Semaphore requests = new Semaphore(MAX_REQUESTS);
 
@@ -42,10 +43,10 @@ final class ConfigApi {
         void run() throws IOException, InterruptedException;
     }
 
-    ConfigApi(ClusterConfig config, EdgeMembership members, OperatorHandler.ConfigCheck check) {
+    ConfigApi(ClusterConfig config, EdgeMembership members, Settings settings) {
         this.config = config;
         this.members = members;
-        this.check = check;
+        this.settings = settings;
     }
 
     /** Sends the current version, or the one with a number. */
@@ -110,7 +111,7 @@ final class ConfigApi {
         String text;
         try {
             text = UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
-            check.check(text);
+            settings.parseClusterOrigins(text);
         } catch (CharacterCodingException e) {
             Responses.text(exchange, 400, "the file is not valid UTF-8");
             return;

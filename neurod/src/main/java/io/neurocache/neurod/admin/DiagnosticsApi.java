@@ -7,10 +7,9 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.CyclicBufferAppender;
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.neurod.metrics.ProcessStatus;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,42 +27,26 @@ final class DiagnosticsApi {
     /** The appender in {@code logback.xml} that keeps the last events. */
     private static final String RECENT = "recent";
 
-    private static final Path MEMORY = Path.of("/proc/meminfo");
-
     private final Path data;
 
-    /**
-     * Creates the API.
-     *
-     * @param data the data directory
-     */
     DiagnosticsApi(Path data) {
         this.data = data;
     }
 
     /** Returns the limits of the host that a node depends on. Fields are absent if unknown. */
     AdminReply.Host host() {
-        Long openFiles = null;
-        Long maxFiles = null;
-        if (ManagementFactory.getOperatingSystemMXBean()
-                instanceof UnixOperatingSystemMXBean system) {
-            openFiles = system.getOpenFileDescriptorCount();
-            maxFiles = system.getMaxFileDescriptorCount();
-        }
-        Long disk = null;
-        Long memory = null;
+        Long disk;
         try {
             disk = Files.getFileStore(data).getUsableSpace();
-            for (String line :
-                    Files.exists(MEMORY) ? Files.readAllLines(MEMORY) : List.<String>of()) {
-                if (line.startsWith("MemAvailable:")) {
-                    memory = Long.parseLong(line.replaceAll("[^0-9]", "")) << 10; // from KiB
-                }
-            }
         } catch (IOException _) {
-            // What cannot be read is left out.
+            disk = null; // The node reports that as a problem.
         }
-        return new AdminReply.Host(System.currentTimeMillis(), openFiles, maxFiles, disk, memory);
+        return new AdminReply.Host(
+                System.currentTimeMillis(),
+                ProcessStatus.openFiles(),
+                ProcessStatus.maxFiles(),
+                disk,
+                ProcessStatus.kernelBytes("meminfo", "MemAvailable"));
     }
 
     /**

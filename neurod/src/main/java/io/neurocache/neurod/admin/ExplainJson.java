@@ -86,7 +86,7 @@ record ExplainJson(
     }
 
     private static @Nullable Matched route(Explanation explanation) {
-        Route route = explanation.route();
+        Route route = explanation.report().route();
         if (route == null) {
             return null;
         }

@@ -25,7 +25,7 @@ final class ExplainText {
         lines.addAll(wrapped(diagnosis.text()));
         lines.add("");
         lines.add("  route       " + route(explanation));
-        lines.addAll(rules(explanation.route()));
+        lines.addAll(rules(explanation.report().route()));
         lines.add("  origin      " + origin(explanation));
         if (diagnosis.verdict() != Diagnosis.Verdict.UNKNOWN) {
             lines.add("  decided by  " + decidedBy(explanation));
@@ -50,7 +50,7 @@ final class ExplainText {
     }
 
     private static String route(Explanation explanation) {
-        Route route = explanation.route();
+        Route route = explanation.report().route();
         if (route == null) {
             return "none matches";
         }

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.config.Route;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.insight.StoredCopy;
@@ -8,14 +7,11 @@ import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.neurod.config.Origins;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the cluster knows of a URL.
  *
- * @param route null if none matches
  * @param file defines the route; may be empty
- * @param line defines the route in the file; 0 if it is unknown
  * @param node the ID of this node
  * @param edges the IDs of all nodes with an edge, in order
  * @param holders the IDs of those that have stored a response, in order
@@ -24,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 record Explanation(
         UrlReport report,
         Diagnosis diagnosis,
-        @Nullable Route route,
         String file,
-        int line,
         int node,
         Set<Integer> edges,
         Set<Integer> holders,
@@ -45,7 +39,6 @@ record Explanation(
             Set<Integer> edges,
             Set<Integer> reported,
             long now) {
-        Route route = report.route();
         Set<Integer> holders = new TreeSet<>(reported);
         if (report.copy() == null) {
             holders.remove(node);
@@ -55,15 +48,12 @@ record Explanation(
         Set<Integer> all = new TreeSet<>(edges);
         all.addAll(holders);
         return new Explanation(
-                report,
-                Diagnosis.of(report, now),
-                route,
-                origins.file(),
-                route == null ? 0 : route.line(),
-                node,
-                all,
-                holders,
-                now);
+                report, Diagnosis.of(report, now), origins.file(), node, all, holders, now);
+    }
+
+    /** Returns the line of the file that defines the route; 0 if it is unknown. */
+    int line() {
+        return report.route() == null ? 0 : report.route().line();
     }
 
     /** Returns the fields of the last response that affect caching. */
@@ -78,7 +68,7 @@ record Explanation(
 
     /** Returns where in origins.yaml the suggested line belongs; empty if it belongs elsewhere. */
     String place() {
-        String definition = file + ":" + line;
+        String definition = file + ":" + line();
         return switch (diagnosis.change().target()) {
             case ROUTE -> definition;
             case ROUTES ->

@@ -11,8 +11,8 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.EdgeMembership;
-import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.http.Query;
@@ -20,7 +20,6 @@ import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.raft.HardState;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -63,32 +62,19 @@ public final class OperatorHandler implements ExchangeHandler {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Checks(String edge, @Nullable String raft) {}
 
-    /** Checks an origins.yaml as this node would when it loads it. */
-    @FunctionalInterface
-    public interface ConfigCheck {
-        /**
-         * Does nothing if the file is valid.
-         *
-         * @throws ConfigException with all errors in it
-         */
-        void check(String text) throws ConfigException;
-    }
-
     /**
      * Creates the handler of a node that is starting.
      *
      * @param metrics knows the parts of the node
      * @param edgeMembership knows whether an operator has drained the edge
      * @param config the origins.yaml of all nodes
-     * @param configCheck checks a new one
-     * @param data the node's data directory
+     * @param settings those with which a new one is checked
      */
     public OperatorHandler(
             NodeMetrics metrics,
             EdgeMembership edgeMembership,
             ClusterConfig config,
-            ConfigCheck configCheck,
-            Path data) {
+            Settings settings) {
         NodeMetrics.Parts parts = metrics.parts();
         this.metrics = metrics;
         this.accessControl = parts.edge().accessControl();
@@ -99,8 +85,8 @@ public final class OperatorHandler implements ExchangeHandler {
                 new AdminApi(
                         parts,
                         edgeMembership,
-                        new ConfigApi(config, edgeMembership, configCheck),
-                        data);
+                        new ConfigApi(config, edgeMembership, settings),
+                        settings.dataDirectory());
     }
 
     /**

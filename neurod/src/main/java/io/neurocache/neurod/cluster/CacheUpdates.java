@@ -1,7 +1,5 @@
 package io.neurocache.neurod.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.server.CacheListener;
@@ -122,9 +120,7 @@ public final class CacheUpdates implements CacheListener {
     }
 
     private static List<String> texts(List<ByteString> names) {
-        return names.stream()
-                .map(name -> new String(name.backing(), name.offset(), name.length(), UTF_8))
-                .toList();
+        return names.stream().map(ByteString::text).toList();
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
@@ -79,9 +77,7 @@ public final class ClusterConfig {
         }
 
         static Version of(Content content) {
-            return content instanceof Content.Value(ByteString bytes)
-                    ? parse(new String(bytes.array(), UTF_8))
-                    : NONE;
+            return content instanceof Content.Value(ByteString bytes) ? parse(bytes.text()) : NONE;
         }
 
         /** Returns the stored form: YAML with a comment in the first line. */
@@ -90,7 +86,6 @@ public final class ClusterConfig {
         }
     }
 
-    /** Creates the configuration as one node sees it. */
     public ClusterConfig(ClusterAccess cluster, int node, InstantSource clock) {
         this.cluster = cluster;
         this.store = new ClusterStore(cluster);
@@ -200,7 +195,7 @@ public final class ClusterConfig {
         if (!(store.read(NODES + from) instanceof Content.Value(ByteString bytes))) {
             return Optional.empty();
         }
-        String[] report = new String(bytes.array(), UTF_8).split(" ", 2);
+        String[] report = bytes.text().split(" ", 2);
         return report[0].equals(Long.toString(version)) ? Optional.of(report[1]) : Optional.empty();
     }
 }

@@ -27,7 +27,6 @@ public final class ClusterStore {
 
     private final ClusterAccess cluster;
 
-    /** Creates a client of this node's cluster. */
     public ClusterStore(ClusterAccess cluster) {
         this.cluster = cluster;
     }

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.server.ClusterAccess;
@@ -17,7 +15,7 @@ import java.util.Map;
  * store. Safe from any thread; does not block.
  */
 public final class ClusterTokens {
-    private static final String NAME = new String(TokenList.KEY.array(), UTF_8);
+    private static final String NAME = TokenList.KEY.text();
 
     private final ClusterAccess cluster;
     private final AccessTokens tokens;
@@ -25,7 +23,6 @@ public final class ClusterTokens {
     /** Changed on Raft's event loop. */
     private volatile Content current = new Content.Absent();
 
-    /** Creates the connection between a cluster and the tokens of an edge. */
     public ClusterTokens(ClusterAccess cluster, AccessTokens tokens) {
         this.cluster = cluster;
         this.tokens = tokens;

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.Content;
@@ -27,7 +25,6 @@ public final class RaftCatalog implements ObjectCatalog {
     private final ClusterAccess cluster;
     private final int member;
 
-    /** Creates the catalog of one member's edge. */
     public RaftCatalog(ClusterAccess cluster, int member) {
         this.cluster = cluster;
         this.member = member;
@@ -59,11 +56,7 @@ public final class RaftCatalog implements ObjectCatalog {
         List<Integer> holders = Arrays.stream(entry.edges()).boxed().toList();
         boolean isHere = entry.isHeldBy(member);
         return new Known(
-                text(entry.key()), content, holders, isHere, entry.putIndex(), entry.version());
-    }
-
-    private static String text(ByteString key) {
-        return new String(key.backing(), key.offset(), key.length(), UTF_8);
+                entry.key().text(), content, holders, isHere, entry.putIndex(), entry.version());
     }
 
     @Override

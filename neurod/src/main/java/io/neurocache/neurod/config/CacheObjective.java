@@ -26,7 +26,6 @@ public enum CacheObjective {
         this.objective = objective;
     }
 
-    /** Returns the objective of the policy. */
     public Objective objective() {
         return objective;
     }

@@ -15,7 +15,6 @@ public final class StartException extends Exception {
         this(message, hint, null);
     }
 
-    /** Creates an exception with a message, a hint and a cause. */
     public StartException(String message, String hint, @Nullable Throwable cause) {
         super(message, cause);
         this.hint = hint;

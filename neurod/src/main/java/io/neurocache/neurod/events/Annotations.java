@@ -52,7 +52,6 @@ public final class Annotations {
                 .toList();
     }
 
-    /** Writes all to a file. */
     public synchronized void write(DataOutputStream out) throws IOException {
         out.writeInt(all.size());
         for (Annotation each : all) {

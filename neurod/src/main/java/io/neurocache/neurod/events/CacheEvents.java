@@ -11,11 +11,7 @@ import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.Expert;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.raft.ByteString;
-import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.slab.SlabMap;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +54,7 @@ final class CacheEvents {
     private static final double P99 = .99;
 
     private final Edge edge;
-    private final Supplier<byte[]> metrics;
+    private final Supplier<ObjectNode> metrics;
     private final Supplier<PredictionStatus> prediction;
     private final EvictionManager eviction;
     private final Summary hits;
@@ -76,17 +72,9 @@ final class CacheEvents {
     /** Counts the keys of hits and of misses. */
     record Keys(TopKeys hits, TopKeys misses) {}
 
-    /**
-     * Creates the publisher.
-     *
-     * @param edge the edge with the cache
-     * @param metrics renders the object of /metrics.json
-     * @param prediction the status of prediction
-     * @param publisher publishes an event
-     */
     CacheEvents(
             Edge edge,
-            Supplier<byte[]> metrics,
+            Supplier<ObjectNode> metrics,
             Supplier<PredictionStatus> prediction,
             EvictionManager eviction,
             Keys keys,
@@ -164,12 +152,7 @@ final class CacheEvents {
      * #IDLE_SECONDS}.
      */
     private void stats() {
-        ObjectNode all;
-        try {
-            all = JsonRecords.read(ByteString.wrap(metrics.get()), ObjectNode.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException("the metrics are not JSON", e);
-        }
+        ObjectNode all = metrics.get();
         ObjectNode relevant = all.objectNode().<ObjectNode>setAll(all).without(ALWAYS_CHANGING);
         seconds++;
         if (seconds >= (relevant.equals(lastStats) ? IDLE_SECONDS : BUSY_SECONDS)) {

@@ -35,7 +35,6 @@ public final class ClusterProjection implements StateProjection {
         view(self).setUp(true, version);
     }
 
-    /** Sets the members of the cluster. */
     void members(List<Reply.Member> known) {
         members = List.copyOf(known);
     }
@@ -44,7 +43,6 @@ public final class ClusterProjection implements StateProjection {
         return members;
     }
 
-    /** Sets the active routes. */
     public void routes(Routes newRoutes) {
         routes = newRoutes;
     }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.events;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.ClusterListener;
@@ -193,7 +194,8 @@ public final class NodeEvents implements AutoCloseable {
      *
      * @param metrics renders the object of /metrics.json
      */
-    public void start(Edge edge, Supplier<byte[]> metrics, Supplier<PredictionStatus> prediction) {
+    public void start(
+            Edge edge, Supplier<ObjectNode> metrics, Supplier<PredictionStatus> prediction) {
         isStarted = true;
         CacheEvents cache =
                 new CacheEvents(

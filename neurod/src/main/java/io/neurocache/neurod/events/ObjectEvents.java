@@ -35,11 +35,6 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     /** Start times of recent prefetches, by key; guarded by itself. */
     private final LruTable<Long> startNanos = new LruTable<>(MAX_PREFETCHES_BYTES);
 
-    /**
-     * Creates the publisher.
-     *
-     * @param policy the name of the eviction policy
-     */
     ObjectEvents(String policy, Consumer<EventBody> publisher) {
         this.policy = policy;
         this.publisher = publisher;

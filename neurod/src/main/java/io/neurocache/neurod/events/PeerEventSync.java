@@ -115,12 +115,6 @@ final class PeerEventSync {
         }
     }
 
-    /**
-     * Creates the exchange.
-     *
-     * @param members returns the members of the cluster
-     * @param views returns the state of a node
-     */
     PeerEventSync(
             int self,
             String version,

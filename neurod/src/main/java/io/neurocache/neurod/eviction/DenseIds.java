@@ -35,11 +35,6 @@ final class DenseIds {
     private int numbers;
     private int firstFree = -1;
 
-    /**
-     * Creates an empty mapping.
-     *
-     * @param slabBytes the size of the slab
-     */
     DenseIds(long slabBytes) {
         long ids = Math.max(1, slabBytes / DESCRIPTOR_BYTES / MAX_BLOCKS);
         shift = Math.max(MIN_BLOCK_SHIFT, Long.SIZE - 1 - Long.numberOfLeadingZeros(ids));

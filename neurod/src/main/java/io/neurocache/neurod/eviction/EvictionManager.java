@@ -62,7 +62,6 @@ public final class EvictionManager {
         this.scheduleFile = file.resolveSibling(SCHEDULE);
     }
 
-    /** Opens the policy. */
     public EvictionPolicy open(ObjectWords words) {
         GroupWeights weights = new GroupWeights();
         Policy policy =

@@ -3,7 +3,6 @@ package io.neurocache.neurod.health;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.neurod.health.Finding.Kind;
-import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.raft.HardState;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +16,7 @@ public final class ClusterCheck {
     private static final Logger log = LoggerFactory.getLogger(ClusterCheck.class);
 
     private static final Finding ONLY_MEMBER =
-            new Finding(
-                    Kind.ONLY_MEMBER,
-                    Severity.ERROR,
-                    "",
-                    0,
+            Kind.ONLY_MEMBER.of(
                     "This node is the only member of its cluster, but nodes.yaml lists others."
                             + " Purges and keys do not reach them.",
                     "Keep the data of one node. Start the others with empty data directories and"
@@ -56,11 +51,7 @@ public final class ClusterCheck {
     private void checkSelf(List<Finding> findings, NodeStatus status) {
         if (status.role().equals(NodeStatus.REPAIRING)) {
             findings.add(
-                    new Finding(
-                            Kind.REPAIRING,
-                            Severity.WARNING,
-                            "",
-                            0,
+                    Kind.REPAIRING.of(
                             status.leader() == HardState.NONE
                                     ? "The Raft data is damaged or a copy. Completing it needs a"
                                             + " leader."
@@ -71,11 +62,7 @@ public final class ClusterCheck {
         }
         if (status.role().equals(NodeStatus.LOST_DISK)) {
             findings.add(
-                    new Finding(
-                            Kind.LOST_DISK,
-                            Severity.ERROR,
-                            "",
-                            0,
+                    Kind.LOST_DISK.of(
                             "This node lost its data, so the others reject it.",
                             "Run neuroctl cluster remove %1$d, then neuroctl cluster add %1$d HOST:PORT"
                                             .formatted(status.node())
@@ -83,32 +70,20 @@ public final class ClusterCheck {
                                     + " snapshot restore --help"));
         } else if (status.leader() == HardState.NONE && status.last() == 0) {
             findings.add(
-                    new Finding(
-                            Kind.NO_LEADER,
-                            Severity.ERROR,
-                            "",
-                            0,
+                    Kind.NO_LEADER.of(
                             "This node has no data of a cluster yet, so it serves no sites.",
                             "If the cluster is new, start all voters in nodes.yaml. Otherwise add"
                                     + " this node: neuroctl cluster add --help"));
         } else if (status.leader() == HardState.NONE) {
             findings.add(
-                    new Finding(
-                            Kind.NO_LEADER,
-                            Severity.ERROR,
-                            "",
-                            0,
+                    Kind.NO_LEADER.of(
                             "No leader yet. Pages are served; purges fail.",
                             "Start enough nodes for a majority. If their data is lost, start a new"
                                     + " cluster: neuroctl snapshot restore --help. If this node was"
                                     + " removed, stop it."));
         } else if (cluster.lostForNanos() > 0) {
             findings.add(
-                    new Finding(
-                            Kind.LEASE_LOST,
-                            Severity.WARNING,
-                            "",
-                            0,
+                    Kind.LEASE_LOST.of(
                             "This node has lost its lease. It serves no uploads, and cached pages"
                                     + " only for stale-when-partitioned.",
                             "Check the connection to n" + status.leader() + ", the leader."));
@@ -127,22 +102,16 @@ public final class ClusterCheck {
         }
         for (int id : lagging) {
             findings.add(
-                    new Finding(
-                            Kind.REPLICA_LAGGING,
-                            Severity.ERROR,
+                    Kind.REPLICA_LAGGING.about(
                             "n" + id,
-                            0,
                             "n" + id + " is behind in the log.",
                             "See the log of that node, and whether its disk is slow."));
         }
     }
 
     private static Finding down(int id, boolean mayRemove) {
-        return new Finding(
-                Kind.NODE_DOWN,
-                Severity.ERROR,
+        return Kind.NODE_DOWN.about(
                 "n" + id,
-                0,
                 "n" + id + " is down, the others carry its traffic.",
                 mayRemove
                         ? ("Start neurod there, or remove it: neuroctl cluster remove %1$d. If it"
@@ -152,11 +121,8 @@ public final class ClusterCheck {
     }
 
     private static Finding rejected(int id, String reason) {
-        return new Finding(
-                Kind.NODE_REJECTED,
-                Severity.ERROR,
+        return Kind.NODE_REJECTED.about(
                 "n" + id,
-                0,
                 "n" + id + " cannot take part: " + reason + ".",
                 "A restart does not help. See neuroctl status, and the log of that node.");
     }

@@ -11,29 +11,41 @@ import java.util.Locale;
  */
 record Finding(
         Kind kind, Severity severity, String subject, long events, String message, String hint) {
-    /** The kinds of problems, and for how many seconds each is tolerated. */
+    /** The kinds of problems: their usual severity, and for how many seconds each is tolerated. */
     enum Kind {
-        VISITOR_ERRORS(1),
-        ORIGIN_FAILING(1),
-        NO_LEADER(3),
-        NODE_DOWN(2),
-        NODE_REJECTED(2),
-        REPLICA_LAGGING(1),
-        LEASE_LOST(5),
-        LOST_DISK(1),
-        REPAIRING(1),
-        ONLY_MEMBER(0),
-        DISK_FULL(1),
-        DISK_READ_ONLY(1),
-        CERTIFICATE_EXPIRING(1),
-        RELOAD_FAILED(0),
-        RESTART_NEEDED(0),
-        ACCESS_LOG_DROPPING(1);
+        VISITOR_ERRORS(Severity.ERROR, 1),
+        ORIGIN_FAILING(Severity.ERROR, 1),
+        NO_LEADER(Severity.ERROR, 3),
+        NODE_DOWN(Severity.ERROR, 2),
+        NODE_REJECTED(Severity.ERROR, 2),
+        REPLICA_LAGGING(Severity.ERROR, 1),
+        LEASE_LOST(Severity.WARNING, 5),
+        LOST_DISK(Severity.ERROR, 1),
+        REPAIRING(Severity.WARNING, 1),
+        ONLY_MEMBER(Severity.ERROR, 0),
+        DISK_FULL(Severity.ERROR, 1),
+        DISK_READ_ONLY(Severity.ERROR, 1),
+        CERTIFICATE_EXPIRING(Severity.WARNING, 1),
+        RELOAD_FAILED(Severity.WARNING, 0),
+        RESTART_NEEDED(Severity.WARNING, 0),
+        ACCESS_LOG_DROPPING(Severity.WARNING, 1);
 
         final long toleratedMillis;
+        private final Severity severity;
 
-        Kind(int seconds) {
+        Kind(Severity severity, int seconds) {
+            this.severity = severity;
             toleratedMillis = seconds * 1_000L;
+        }
+
+        /** Returns a finding about the state of this node. */
+        Finding of(String message, String hint) {
+            return about("", message, hint);
+        }
+
+        /** Returns a finding about the state of another node or a file. */
+        Finding about(String subject, String message, String hint) {
+            return new Finding(this, severity, subject, 0, message, hint);
         }
 
         String text() {

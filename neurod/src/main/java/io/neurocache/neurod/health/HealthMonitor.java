@@ -5,9 +5,7 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Finding.Kind;
-import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.neurod.health.ProblemTracker.Change;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class HealthMonitor {
     private final NodeEvents events;
     private final ClusterAccess raft;
-    private final InstantSource clock;
+
     private final ProblemTracker tracker;
     private final TrafficCheck traffic;
     private final ClusterCheck members;
@@ -44,16 +42,15 @@ public final class HealthMonitor {
             ClusterAccess raft,
             NodeEvents events,
             ClusterCheck members,
-            NodeCheck node,
-            InstantSource clock) {
+            NodeCheck node) {
         this.events = events;
         this.raft = raft;
-        this.clock = clock;
+
         this.tracker = new ProblemTracker(this::publish);
         this.traffic = new TrafficCheck(edge);
         this.members = members;
         this.node = node;
-        this.reload = new Reload("", clock.millis());
+        this.reload = new Reload("", System.currentTimeMillis());
     }
 
     private void publish(Problem problem, Change change) {
@@ -73,27 +70,19 @@ public final class HealthMonitor {
             ended.add(Finding.id(Kind.RELOAD_FAILED, ""));
         } else {
             findings.add(
-                    new Finding(
-                            Kind.RELOAD_FAILED,
-                            Severity.WARNING,
-                            "",
-                            0,
+                    Kind.RELOAD_FAILED.of(
                             "Reload failed: " + error,
                             "Correct the configuration and reload again. The old one is active."));
         }
         if (needsRestart) {
             findings.add(
-                    new Finding(
-                            Kind.RESTART_NEEDED,
-                            Severity.WARNING,
-                            "",
-                            0,
+                    Kind.RESTART_NEEDED.of(
                             "The listeners of the sites differ from the configuration.",
                             "Restart this node."));
         } else {
             ended.add(Finding.id(Kind.RESTART_NEEDED, ""));
         }
-        tracker.update(findings, ended, clock.millis());
+        tracker.update(findings, ended, System.currentTimeMillis());
     }
 
     /** Returns the current problems, the worst first. */
@@ -120,7 +109,7 @@ public final class HealthMonitor {
     /** The configuration was reloaded, perhaps with listeners that only a restart opens. */
     public void reloaded(boolean hasOtherListeners) {
         needsRestart = hasOtherListeners;
-        reload = new Reload("", clock.millis());
+        reload = new Reload("", System.currentTimeMillis());
     }
 
     /** The configuration could not be reloaded, so the old one remains active. */

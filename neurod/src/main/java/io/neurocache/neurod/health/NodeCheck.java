@@ -3,7 +3,6 @@ package io.neurocache.neurod.health;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.tls.ServerCertificate;
-import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
@@ -17,7 +16,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -68,11 +69,8 @@ public final class NodeCheck {
         if (calls++ % PERIOD == 0) {
             slow.clear();
             disk(slow);
-            certificates(slow, edge.certificates(), Instant.now());
-            ClusterTls tls = security.get().tls();
-            if (tls != null) {
-                certificate(slow, "raft", tls.certificate(), Instant.now());
-            }
+            certificates(edge, security.get())
+                    .forEach((name, each) -> certificate(slow, name, each, Instant.now()));
         }
         findings.addAll(slow);
         accessLog.ifPresent(log -> accessLog(findings, log.dropped()));
@@ -83,15 +81,13 @@ public final class NodeCheck {
             FileStore disk = Files.getFileStore(data);
             if (!Files.isWritable(data)) {
                 found.add(
-                        finding(
-                                Kind.DISK_READ_ONLY,
+                        Kind.DISK_READ_ONLY.about(
                                 data.toString(),
                                 "The data directory cannot be written.",
                                 "Check the disk: Linux makes it read-only after errors."));
             } else if (disk.getUsableSpace() < MIN_FREE_BYTES) {
                 found.add(
-                        finding(
-                                Kind.DISK_FULL,
+                        Kind.DISK_FULL.about(
                                 data.toString(),
                                 "The disk is almost full. Pages are served; purges and writes may"
                                         + " fail.",
@@ -99,26 +95,28 @@ public final class NodeCheck {
             }
         } catch (IOException e) {
             found.add(
-                    finding(
-                            Kind.DISK_READ_ONLY,
+                    Kind.DISK_READ_ONLY.about(
                             data.toString(),
                             "The data directory cannot be read: " + e.getMessage() + ".",
                             "Check whether its disk is mounted."));
         }
     }
 
-    private static Finding finding(Kind kind, String subject, String message, String hint) {
-        return new Finding(kind, Severity.ERROR, subject, 0, message, hint);
-    }
-
-    static void certificates(List<Finding> found, ServerCertificates certificates, Instant now) {
-        certificate(found, "node", certificates.own().leaf(), now);
-        HostMap<ServerCertificate> sites = certificates.sites();
+    /** Returns the certificates in use: "node", "raft" for other nodes, and those of hosts. */
+    public static Map<String, X509Certificate> certificates(Edge edge, PortSecurity security) {
+        Map<String, X509Certificate> all = new LinkedHashMap<>();
+        all.put("node", edge.certificates().own().leaf());
+        ClusterTls tls = security.tls();
+        if (tls != null) {
+            all.put("raft", tls.certificate());
+        }
+        HostMap<ServerCertificate> sites = edge.certificates().sites();
         if (sites != null) {
             for (String host : sites.hosts()) {
-                certificate(found, host, Objects.requireNonNull(sites.find(host)).leaf(), now);
+                all.put(host, Objects.requireNonNull(sites.find(host)).leaf());
             }
         }
+        return all;
     }
 
     static void certificate(

@@ -27,12 +27,9 @@ import java.util.Map;
 final class Metrics {
     private static final String PREFIX = "neurocache_";
 
-    /** The bodies that came from this edge's slab, from a peer's, and from an origin. */
-    static final List<Outcome> FROM_CACHE =
+    /** The bodies that came from this edge's slab. */
+    private static final List<Outcome> FROM_CACHE =
             List.of(Outcome.HIT, Outcome.STALE, Outcome.REVALIDATED);
-
-    static final List<Outcome> FROM_PEERS = List.of(Outcome.PEER);
-    static final List<Outcome> FROM_ORIGIN = List.of(Outcome.MISS, Outcome.PASS);
 
     /** In the order of /metrics.json. */
     static final List<Metric> ALL = new Metrics().define();
@@ -152,11 +149,11 @@ final class Metrics {
         cache.json(
                 "bytes_from_peers",
                 "Those from the caches of peers.",
-                s -> s.total.bytes(FROM_PEERS));
+                s -> s.total.bytes(List.of(Outcome.PEER)));
         cache.json(
                 "bytes_from_origin",
                 "Those from origins, stored or not.",
-                s -> s.total.bytes(FROM_ORIGIN));
+                s -> s.total.bytes(List.of(Outcome.MISS, Outcome.PASS)));
         cache.json(
                 "bytes_other",
                 "Those with the outcome error or local.",
@@ -423,11 +420,11 @@ final class Metrics {
                 .gauge(
                         "resident_memory_bytes",
                         "Resident memory, including mapped files.",
-                        _ -> ProcessStatus.kernelBytes("VmRSS"));
+                        _ -> ProcessStatus.kernelBytes("self/status", "VmRSS"));
         process.gauge(
                 "memory_anonymous_bytes",
                 "Resident memory without mapped files.",
-                _ -> ProcessStatus.kernelBytes("RssAnon"));
+                _ -> ProcessStatus.kernelBytes("self/status", "RssAnon"));
         process.gauge("memory_heap_bytes", "Used Java heap.", _ -> ProcessStatus.heapBytes());
         process.gauge(
                 "memory_direct_bytes",

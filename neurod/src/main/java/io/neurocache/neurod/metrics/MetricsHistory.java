@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.Annotations;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
@@ -105,17 +104,6 @@ public final class MetricsHistory {
         }
     }
 
-    /** Returns the numbers of this node in the order of {@link #COLUMNS}. */
-    static long[] columns(RouteTraffic total) {
-        Map<String, Long> numbers = Sample.outcomes(total);
-        numbers.putAll(Sample.statuses(total));
-        numbers.put("cache_kib", total.bytes(Metrics.FROM_CACHE) / KIB);
-        numbers.put(
-                "fetched_kib",
-                (total.bytes(Metrics.FROM_ORIGIN) + total.bytes(Metrics.FROM_PEERS)) / KIB);
-        return COLUMNS.stream().mapToLong(column -> numbers.getOrDefault(column, 0L)).toArray();
-    }
-
     /** Returns the numbers of an origin in the order of {@link #ORIGIN_COLUMNS}. */
     static long[] columns(OriginStats origin) {
         long[] times = origin.latencies().cumulative();
@@ -150,7 +138,7 @@ public final class MetricsHistory {
         statsOfOthers.forEach((other, stats) -> {
             // Most nodes report every second. The same numbers again mean that nothing has changed.
             if (!stats.equals(lastStats.put(other, stats))) {
-                addOther(other, second, stats);
+                add(other, second, columns(stats), Map.of());
             }
         });
         if (second / SAVE_SECONDS != savedMinute) {
@@ -159,7 +147,8 @@ public final class MetricsHistory {
         }
     }
 
-    private void addOther(int node, long second, ObjectNode stats) {
+    /** Returns the numbers in a node's /metrics.json in the order of {@link #COLUMNS}. */
+    static long[] columns(ObjectNode stats) {
         JsonNode cache = stats.path("cache");
         long[] now = new long[COLUMNS.size()];
         for (int i = 0; i < now.length - 2; i++) {
@@ -169,7 +158,7 @@ public final class MetricsHistory {
                 cache.path("bytes_from_origin").asLong() + cache.path("bytes_from_peers").asLong();
         now[now.length - 2] = cache.path("bytes_from_cache").asLong() / KIB;
         now[now.length - 1] = fetched / KIB;
-        add(node, second, now, Map.of());
+        return now;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.neurocache.neurod.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Cluster;
@@ -14,9 +15,11 @@ import io.neurocache.neurod.health.HealthMonitor;
 import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.training.TrainingScheduler;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -53,9 +56,7 @@ public final class NodeMetrics implements AutoCloseable {
         this.parts = parts;
         ClusterCheck members = new ClusterCheck(parts.cluster, expectsPeers);
         NodeCheck node = new NodeCheck(parts.edge, parts.raft::security, data, parts.accessLog);
-        this.health =
-                new HealthMonitor(
-                        parts.edge, parts.raft, parts.events, members, node, Clock.systemUTC());
+        this.health = new HealthMonitor(parts.edge, parts.raft, parts.events, members, node);
         this.history =
                 new MetricsHistory(
                         historyFile,
@@ -89,23 +90,29 @@ public final class NodeMetrics implements AutoCloseable {
      * Checks the health of the node, adds to the history and returns the object of /metrics.json.
      * To be called every second, on the event bus thread.
      */
-    public byte[] sample() {
+    public ObjectNode sample() {
         long now = System.nanoTime();
         health.check(now);
-        Sample sample = new Sample(this, parts);
+        Sample sample = new Sample(this);
         lastMinute.advance(now, sample.timers);
+        ObjectNode stats;
+        try {
+            stats = JsonRecords.read(ByteString.wrap(json(sample)), ObjectNode.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the metrics are not JSON", e);
+        }
         history.sample(
                 sample.raft.node(),
-                MetricsHistory.columns(sample.total),
+                MetricsHistory.columns(stats),
                 sample.byOrigin(origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
                 parts.events.projection().statsOfOthers(),
                 System.currentTimeMillis());
-        return json(sample);
+        return stats;
     }
 
     /** Returns the object of /metrics.json. */
     public byte[] json() {
-        return json(new Sample(this, parts));
+        return json(new Sample(this));
     }
 
     private static byte[] json(Sample sample) {
@@ -126,7 +133,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** Returns the text of /metrics. */
     public byte[] prometheus() {
-        Sample sample = new Sample(this, parts);
+        Sample sample = new Sample(this);
         Exposition text = new Exposition();
         for (Metric metric : Metrics.ALL) {
             if (!metric.family().isEmpty()) {

@@ -1,68 +1,51 @@
 package io.neurocache.neurod.metrics;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads memory and thread counts from the kernel and the JVM. Safe from any thread. */
-final class ProcessStatus {
-    private static final Path STATUS = Path.of("/proc/self/status");
-    private static final Path FILES = Path.of("/proc/self/fd");
-    private static final Path LIMITS = Path.of("/proc/self/limits");
-    private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
+/** Reads what this process uses from the kernel and the JVM. Unknown values are null. */
+public final class ProcessStatus {
+    private static final OperatingSystemMXBean SYSTEM =
+            ManagementFactory.getOperatingSystemMXBean();
 
     private ProcessStatus() {}
 
     /**
-     * Returns a memory size from {@code /proc/self/status}, in bytes. Null if it cannot be read, as
-     * on other systems than Linux.
+     * Returns a size that Linux reports in KiB, in bytes.
      *
-     * @param name such as VmRSS or RssAnon
+     * @param file below /proc, such as self/status or meminfo
      */
-    static @Nullable Long kernelBytes(String name) {
+    public static @Nullable Long kernelBytes(String file, String name) {
         try {
-            for (String line : Files.readAllLines(STATUS)) {
+            for (String line : Files.readAllLines(Path.of("/proc", file))) {
                 if (line.startsWith(name + ":")) {
-                    String digits = line.replaceAll("[^0-9]", "");
-                    return Long.parseLong(digits) * 1024;
+                    return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
                 }
             }
             return null;
-        } catch (IOException e) {
-            // Missing on other systems and unreadable in some containers. The metric is omitted
-            // then.
-            return null;
+        } catch (IOException _) {
+            return null; // Missing on other systems, and unreadable in some containers.
         }
     }
 
-    /** Returns the number of open files and sockets; null if it cannot be read. */
-    static @Nullable Long openFiles() {
-        try (Stream<Path> files = Files.list(FILES)) {
-            return files.count();
-        } catch (IOException e) {
-            return null;
-        }
+    /** Returns the number of open files and sockets. */
+    public static @Nullable Long openFiles() {
+        return SYSTEM instanceof UnixOperatingSystemMXBean unix
+                ? unix.getOpenFileDescriptorCount()
+                : null;
     }
 
-    /** Returns the limit of open files and sockets; null if it is unlimited or unknown. */
-    static @Nullable Long maxFiles() {
-        try {
-            for (String line : Files.readAllLines(LIMITS)) {
-                Matcher limit = OPEN_FILES.matcher(line);
-                if (limit.lookingAt()) {
-                    return Long.parseLong(limit.group(1));
-                }
-            }
-            return null;
-        } catch (IOException e) {
-            return null;
-        }
+    /** Returns the limit of open files and sockets. */
+    public static @Nullable Long maxFiles() {
+        return SYSTEM instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : null;
     }
 
     static @Nullable Double cpuSeconds() {

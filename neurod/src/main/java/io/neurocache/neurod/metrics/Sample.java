@@ -3,15 +3,14 @@ package io.neurocache.neurod.metrics;
 import io.neurocache.base.Histogram;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.edge.server.limits.ServerCounters;
-import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.neurod.health.HealthMonitor;
+import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.neurod.training.TrainingScheduler;
@@ -78,9 +77,9 @@ final class Sample {
     private final NodeMetrics node;
     private final @Nullable GuardStats guard;
 
-    Sample(NodeMetrics node, NodeMetrics.Parts parts) {
+    Sample(NodeMetrics node) {
         this.node = node;
-        this.parts = parts;
+        parts = node.parts();
         health = node.health();
         lastMinutes = node.history().recent(System.currentTimeMillis());
         edge = parts.edge();
@@ -148,19 +147,9 @@ final class Sample {
 
     /** Returns the seconds from a time until each certificate expires. */
     Map<String, Long> expiries(Instant from) {
-        Map<String, Instant> ends = new LinkedHashMap<>();
-        ends.put("node", edge.certificates().own().expiresAt());
-        var tls = parts.raft().security().tls();
-        if (tls != null) {
-            ends.put("raft", tls.certificate().getNotAfter().toInstant());
-        }
-        HostMap<ServerCertificate> sites = edge.certificates().sites();
-        if (sites != null) {
-            sites.hosts()
-                    .forEach(host ->
-                            ends.put(host, Objects.requireNonNull(sites.find(host)).expiresAt()));
-        }
-        return map(ends, end -> Duration.between(from, end).toSeconds());
+        return map(
+                NodeCheck.certificates(edge, parts.raft().security()),
+                each -> Duration.between(from, each.getNotAfter().toInstant()).toSeconds());
     }
 
     // ---- The tables of /metrics.json.

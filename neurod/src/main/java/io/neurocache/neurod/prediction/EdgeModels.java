@@ -1,7 +1,5 @@
 package io.neurocache.neurod.prediction;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.ModelNames;
@@ -25,7 +23,7 @@ record EdgeModels(Edge edge, ClusterAccess cluster) implements ModelSync.Cluster
 
     private static Optional<String> name(Content content) {
         return content instanceof Content.Value(ByteString byteString)
-                ? Optional.of(new String(byteString.array(), US_ASCII))
+                ? Optional.of(byteString.text())
                 : Optional.empty();
     }
 

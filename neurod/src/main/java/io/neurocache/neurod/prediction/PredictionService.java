@@ -1,7 +1,5 @@
 package io.neurocache.neurod.prediction;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
@@ -157,10 +155,7 @@ public final class PredictionService implements AutoCloseable {
     }
 
     private void switchPrefetching(Content state) {
-        String text =
-                state instanceof Content.Value(ByteString value)
-                        ? new String(value.array(), US_ASCII)
-                        : "";
+        String text = state instanceof Content.Value(ByteString value) ? value.text() : "";
         PrefetchMode next = configuredMode.switched(text);
         if (next != prefetchMode) {
             prefetchMode = next;

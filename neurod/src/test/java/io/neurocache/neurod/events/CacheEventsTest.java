@@ -1,6 +1,5 @@
 package io.neurocache.neurod.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +42,7 @@ class CacheEventsTest {
         events =
                 new CacheEvents(
                         edge,
-                        () -> metrics.getBytes(UTF_8),
+                        () -> TestEdge.metrics(metrics),
                         this::prediction,
                         eviction,
                         new CacheEvents.Keys(hits, misses),

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,7 +95,7 @@ class NodeEventsTest {
             raft.leaderChanged(7, 1);
             events.start(
                     edge,
-                    () -> "{\"kv\":{},\"process\":{}}".getBytes(UTF_8),
+                    () -> TestEdge.metrics("{\"kv\":{},\"process\":{}}"),
                     () -> TestEdge.prediction(true));
             events.bus().publish(new EventBody.Reload(true, "2 routes", ""));
             String error = "origins.yaml:1:28: unknown key \"orign\"\r\n<b>";

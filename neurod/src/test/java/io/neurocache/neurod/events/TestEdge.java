@@ -1,6 +1,8 @@
 package io.neurocache.neurod.events;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Histogram;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
@@ -20,6 +22,7 @@ import io.neurocache.predict.pipeline.PredictionPipelineStats;
 import io.neurocache.predict.prefetch.PrefetchStats;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /** Creates a small edge that does not listen, and a status of prediction. */
@@ -46,6 +49,14 @@ final class TestEdge {
                 cluster,
                 new LocalCatalog(cluster),
                 EdgeObservers.NONE);
+    }
+
+    static ObjectNode metrics(String json) {
+        try {
+            return AdminJson.read(json, ObjectNode.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static PredictionStatus prediction(boolean isModelLive) {

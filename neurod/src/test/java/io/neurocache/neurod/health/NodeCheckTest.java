@@ -22,7 +22,7 @@ class NodeCheckTest {
 
     private static List<Severity> found(ServerCertificates certificates, Instant now) {
         List<Finding> findings = new ArrayList<>();
-        NodeCheck.certificates(findings, certificates, now);
+        NodeCheck.certificate(findings, "node", certificates.own().leaf(), now);
         return findings.stream().map(Finding::severity).toList();
     }
 

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
@@ -19,32 +18,31 @@ import java.util.Set;
  * <p>Safe from any thread, but one file must not be written by two threads at once.
  */
 public final class AtomicFiles {
-    private static final Set<PosixFilePermission> OWNER_ONLY =
-            PosixFilePermissions.fromString("rw-------");
-    private static final Set<PosixFilePermission> EVERYONE_READS =
-            PosixFilePermissions.fromString("rw-r--r--");
-
     private AtomicFiles() {}
+
+    /** Returns a mode for new files and directories, such as "rw-------". */
+    public static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
 
     /** Writes a file that only its owner can read: it has mode 0600 from the start. */
     public static void writeSecret(Path file, byte[] content) throws IOException {
-        write(file, content, OWNER_ONLY);
+        write(file, content, mode("rw-------"));
     }
 
     /** Writes a file that all users can read, subject to the umask. */
     public static void writePublic(Path file, byte[] content) throws IOException {
-        write(file, content, EVERYONE_READS);
+        write(file, content, mode("rw-r--r--"));
     }
 
-    private static void write(Path file, byte[] content, Set<PosixFilePermission> permissions)
-            throws IOException {
+    private static void write(Path file, byte[] content, FileAttribute<?> mode) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) {
             throw new IllegalArgumentException("the file must have a parent directory");
         }
         Path partial = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(partial);
-        FileAttribute<?> mode = PosixFilePermissions.asFileAttribute(permissions);
+
         Set<StandardOpenOption> options =
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (FileChannel channel = FileChannel.open(partial, options, mode)) {

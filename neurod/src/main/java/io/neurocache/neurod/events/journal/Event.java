@@ -1,9 +1,14 @@
 package io.neurocache.neurod.events.journal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.base.Check;
-import io.neurocache.raft.wire.ByteSink;
+import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event.
@@ -37,22 +42,26 @@ public record Event(long millis, int node, long source, EventBody body) {
 
     /** Returns the JSON object for a server-sent event. */
     String data() {
-        return json(new ByteSink().write('{'));
+        return json(null, null);
     }
 
     /** Returns the JSON object for the journal. */
     String line(long id) {
-        ByteSink out = new ByteSink().ascii("{\"seq\":").number(id);
-        return json(out.ascii(",\"type\":\"").ascii(body.type()).ascii("\","));
+        return json(id, body.type());
     }
 
-    /** Writes the common fields in the order that {@link Line} expects, then the body. */
-    private String json(ByteSink out) {
-        out.ascii("\"t\":").number(millis).ascii(",\"node\":").number(node);
-        if (source != 0) {
-            out.ascii(",\"src\":").number(source);
-        }
-        JsonRecords.endWith(body, out);
-        return out.toString();
+    private String json(@Nullable Long id, @Nullable String type) {
+        return new String(
+                JsonRecords.bytes(new Written(id, type, millis, node, source, body)), UTF_8);
     }
+
+    /** The common fields in the order that {@link Line} expects, then those of the body. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Written(
+            @Nullable Long seq,
+            @Nullable String type,
+            long t,
+            int node,
+            @Default long src,
+            @JsonUnwrapped EventBody body) {}
 }

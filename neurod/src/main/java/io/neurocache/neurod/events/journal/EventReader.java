@@ -86,7 +86,6 @@ abstract class EventReader implements Exchange.Listener {
         }
     }
 
-    /** Whether the connection is closed. */
     final boolean isClosed() {
         return isClosed;
     }

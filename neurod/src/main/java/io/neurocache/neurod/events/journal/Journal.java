@@ -114,12 +114,12 @@ final class Journal implements AutoCloseable {
         }
         Segment last = segments.lastEntry().getValue();
         Map.Entry<Long, Segment> before = segments.lowerEntry(last.firstId);
-        if (before != null && !hasValidStart(last)) {
+        long nextId = validate(last, found);
+        if (before != null && nextId == last.firstId) {
             // The process stopped before it wrote the snapshot, so the state is in the segment
             // before.
             validate(before.getValue(), found);
         }
-        long nextId = validate(last, found);
         Journal journal = new Journal(directory, limits, last, nextId);
         journal.segments.putAll(segments);
         return journal;
@@ -145,16 +145,6 @@ final class Journal implements AutoCloseable {
         // An empty file may remain from an attempt that failed to open it.
         Files.write(path, new byte[0]);
         return new Segment(firstId, path, 0);
-    }
-
-    private static boolean hasValidStart(Segment segment) throws IOException {
-        byte[] bytes = Files.readAllBytes(segment.path);
-        int end = indexOfEnd(bytes, 0);
-        try {
-            return end >= 0 && Line.parse(bytes, 0, end).id() == segment.firstId;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Determines the valid length of a segment. Returns the id after its last valid line. */

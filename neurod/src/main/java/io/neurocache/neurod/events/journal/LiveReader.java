@@ -17,11 +17,6 @@ final class LiveReader extends EventReader {
     private Journal.@Nullable Cursor cursor;
     private long sentNanos;
 
-    /**
-     * Creates a reader.
-     *
-     * @param snapshot returns the current state
-     */
     LiveReader(Exchange exchange, EventQuery query, Supplier<Event> snapshot, long nowNanos) {
         super(exchange);
         this.query = query;

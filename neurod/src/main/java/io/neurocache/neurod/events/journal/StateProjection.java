@@ -5,11 +5,7 @@ package io.neurocache.neurod.events.journal;
  * opening thread before it starts.
  */
 public interface StateProjection {
-    /**
-     * Applies an event that was appended to the journal, from this node or another.
-     *
-     * @param event the event
-     */
+    /** Applies an event that was appended to the journal, from this node or another. */
     void apply(Event event);
 
     /** Applies an event that was found when the journal was opened, oldest first. */

@@ -1,22 +1,19 @@
-package io.neurocache.neurod;
+package io.neurocache.base;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/**
- * Reads the version of this build.
- *
- * <p>Safe from any thread.
- */
-final class Version {
+/** Reads the version of this build. */
+public final class Version {
     /** Written into the jar by Maven; missing when classes run from a directory. */
-    private static final String RESOURCE = "/META-INF/maven/io.neurocache/neurod/pom.properties";
+    private static final String RESOURCE = "/META-INF/maven/io.neurocache/base/pom.properties";
 
     private Version() {}
 
-    static String text() {
+    /** Returns the version, or "development". */
+    public static String text() {
         try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 return "development";
