@@ -1,5 +1,6 @@
 package io.neurocache.slab;
 
+import io.neurocache.base.Check;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -7,15 +8,22 @@ import java.util.zip.CRC32C;
 /**
  * The body of an object that is being written, with its extents and checksums.
  *
+ * <p>A body of known length takes the largest slots that it fills. One of unknown length starts
+ * with {@value #FIRST_EXTENT_BYTES} bytes and doubles up to a page. If such slots are not
+ * available, smaller ones are used, as long as the extent table can hold the whole body.
+ *
  * <p>Confined to the writer's thread, except {@link #runs} and {@link #written}, which are safe
  * from any thread. Bytes before {@code written} do not change. Slots that the body no longer uses
  * are retired, see {@link ObjectStore#retire}.
  */
 final class Body {
+    private static final int FIRST_EXTENT_BYTES = 16 << 10;
+
     private final ObjectStore store;
+    private final SizeClasses classes;
     private final EvictingAllocator space;
     private final long handle;
-    private final ExtentSizes sizes;
+    private final long expected;
     private final CRC32C crc = new CRC32C();
 
     /** Of all bytes as they arrived. Moving them does not change it. */
@@ -35,7 +43,8 @@ final class Body {
         this.store = store;
         this.space = space;
         this.handle = handle;
-        this.sizes = new ExtentSizes(store.geometry, expected);
+        this.classes = store.geometry.classes;
+        this.expected = expected;
     }
 
     /** Returns the number of bytes written so far. */
@@ -86,7 +95,8 @@ final class Body {
         if (handle == Slab.NONE || inPlace || runs.count() == store.geometry.maxExtents()) {
             return false;
         }
-        long slot = space.allocate(sizes.largest(written), sizes.smallest(written, runs.count()));
+        int largest = largestClass();
+        long slot = space.allocate(largest, smallestClass(largest));
         if (slot == PageAllocator.NONE) {
             return false;
         }
@@ -95,6 +105,47 @@ final class Body {
         runs = runs.plus(slot + SizeClasses.SLOT_HEADER_BYTES, capacityOf(slot));
         usedOfLast = 0;
         return true;
+    }
+
+    private long wantedBytes() {
+        if (expected > written) {
+            return expected - written;
+        }
+        return Math.clamp(written, FIRST_EXTENT_BYTES, store.geometry.pageBytes);
+    }
+
+    private boolean isLast(long wanted) {
+        return wanted <= classes.capacity(classes.largestFine());
+    }
+
+    /** Returns the best class for the next extent. */
+    private int largestClass() {
+        long wanted = wantedBytes();
+        return isLast(wanted) ? classes.classFor((int) wanted) : classes.largestFilledBy(wanted);
+    }
+
+    /**
+     * Returns the smallest acceptable class for the next extent.
+     *
+     * <p>Bodies of almost a quarter of a small slab are too long for fine slots alone. For bodies
+     * of unknown length, only the second half of the table is reserved for the longest possible
+     * body.
+     */
+    private int smallestClass(int largest) {
+        int extents = runs.count();
+        if (isLast(wantedBytes())) {
+            return largest;
+        }
+        int all = store.geometry.maxExtents();
+        long share = 0;
+        if (expected > written) {
+            share = expected / all + 1;
+        } else if (extents >= all / 2) {
+            share = (store.geometry.maxBodyBytes() - written) / (all - extents) + 1;
+        }
+        long bytes = Math.min(share, classes.capacity(classes.wholePage()));
+        int needed = Math.max(classes.largestFine(), classes.classFor((int) bytes));
+        return Math.min(largest, needed);
     }
 
     private void closeLastCrc() {
@@ -143,7 +194,6 @@ final class Body {
     boolean shrinkLast() {
         Runs before = runs;
         long slot = before.slot(before.count() - 1);
-        SizeClasses classes = store.geometry.classes;
         int sizeClass = store.pages.classOfPage(store.geometry.pageOf(slot));
         if (classes.isTight(sizeClass, usedOfLast)) {
             runs = before.withoutLast().plus(before.lastOffset(), usedOfLast);
@@ -187,7 +237,6 @@ final class Body {
         if (extents == store.geometry.maxExtents()) {
             return PageAllocator.NONE;
         }
-        SizeClasses classes = store.geometry.classes;
         if (rest <= classes.capacity(classes.largestFine())) {
             return space.allocate(rest);
         }
@@ -196,7 +245,7 @@ final class Body {
 
     private int capacityOf(long slot) {
         int sizeClass = store.pages.classOfPage(store.geometry.pageOf(slot));
-        return store.geometry.classes.capacity(sizeClass);
+        return classes.capacity(sizeClass);
     }
 
     /** Returns the extents of an ended body. */
@@ -214,6 +263,81 @@ final class Body {
         Runs now = runs;
         for (int i = 0; i < now.count(); i++) {
             store.retire(handle, now.slot(i));
+        }
+    }
+
+    /**
+     * The extents of a body that is being written, one in each slot.
+     *
+     * <p>Offsets and lengths before {@code count} never change. A reader can therefore continue
+     * with its instance while the writer publishes the next one. Successors share the arrays, so
+     * only the newest may be extended, on the writer's thread.
+     */
+    // A record for its brevity; instances are never compared.
+    @SuppressWarnings("ArrayRecordComponent")
+    record Runs(long[] offsets, int[] lengths, int count) {
+        static final Runs NONE = new Runs(new long[0], new int[0], 0);
+
+        static Runs of(long offset, int length) {
+            return new Runs(new long[] {offset}, new int[] {length}, 1);
+        }
+
+        /** Returns these runs and another one. */
+        Runs plus(long offset, int length) {
+            boolean full = count == offsets.length;
+            long[] o = full ? Arrays.copyOf(offsets, 2 * count + 4) : offsets;
+            int[] l = full ? Arrays.copyOf(lengths, 2 * count + 4) : lengths;
+            o[count] = offset;
+            l[count] = length;
+            return new Runs(o, l, count + 1);
+        }
+
+        /**
+         * Returns all runs but the last, so that another one can be added while readers use this
+         * instance.
+         */
+        Runs withoutLast() {
+            return new Runs(
+                    Arrays.copyOf(offsets, count), Arrays.copyOf(lengths, count), count - 1);
+        }
+
+        int lastLength() {
+            return lengths[count - 1];
+        }
+
+        long lastOffset() {
+            return offsets[count - 1];
+        }
+
+        long offset(int i) {
+            Check.argument(i >= 0 && i < count, "no such extent", i);
+            return offsets[i];
+        }
+
+        int length(int i) {
+            Check.argument(i >= 0 && i < count, "no such extent", i);
+            return lengths[i];
+        }
+
+        /**
+         * Returns the bytes from a position of the body on, up to the end of the run or {@code
+         * maxBytes}.
+         */
+        ByteBuffer buffer(MappedMemory memory, long position, int maxBytes) {
+            long start = 0;
+            for (int i = 0; i < count; i++) {
+                if (position < start + lengths[i]) {
+                    int skip = (int) (position - start);
+                    return memory.buffer(offsets[i] + skip, Math.min(maxBytes, lengths[i] - skip));
+                }
+                start += lengths[i];
+            }
+            throw new IllegalArgumentException("the position has not been written");
+        }
+
+        /** Returns the slot that contains a run. */
+        long slot(int i) {
+            return offsets[i] - SizeClasses.SLOT_HEADER_BYTES;
         }
     }
 }

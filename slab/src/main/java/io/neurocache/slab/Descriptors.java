@@ -12,7 +12,7 @@ import io.neurocache.base.InvariantViolation;
  *   8 key hash, 128 bit                         72 retired: chain of slots that commit released
  *  24 body length 40 | meta length 24            80 heir: handle of the object that owns the body
  *  32 stored-at millis 48 | key length 16        88 last access, s (survives) | verified at, s
- *  40 kept 1 | head slot / 16, 39 | extents 24     96 four words of the eviction policy
+ *  40 kept 1 | head slot / 16, 39 | extents 24     96 two words of the eviction policy
  *  48 CRC of the whole body 32 | of the head 32
  *  56 commit word: keyed hash of bytes 0 to 56
  * </pre>

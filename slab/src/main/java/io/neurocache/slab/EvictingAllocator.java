@@ -27,6 +27,12 @@ final class EvictingAllocator {
         this.drain = new PageDrain(store);
     }
 
+    /** Like {@link #allocate(int)}, for a head that may be too large for any slot. */
+    long allocateHead(long bytes) {
+        boolean fits = bytes <= store.geometry.pageBytes - SizeClasses.SLOT_HEADER_BYTES;
+        return fits ? allocate((int) bytes) : PageAllocator.NONE;
+    }
+
     /** Returns a slot of the smallest class for this many bytes, or {@link PageAllocator#NONE}. */
     long allocate(int payloadBytes) {
         int sizeClass = store.geometry.classes.classFor(payloadBytes);

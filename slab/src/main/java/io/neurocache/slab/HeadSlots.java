@@ -1,7 +1,7 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
-import java.util.zip.CRC32C;
+import io.neurocache.base.Crc32c;
 
 /**
  * The head slots of objects. A head slot has the key, the meta bytes and the extent table, or a
@@ -28,17 +28,14 @@ final class HeadSlots {
     private static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
 
     private final MappedMemory mappedMemory;
-    private final MappedBuffers mappedBuffers;
+
     private final Descriptors descriptors;
     private final SizeClasses classes;
 
-    HeadSlots(
-            MappedMemory mappedMemory,
-            MappedBuffers mappedBuffers,
-            Descriptors descriptors,
-            SizeClasses classes) {
+    HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses classes) {
+
         this.mappedMemory = mappedMemory;
-        this.mappedBuffers = mappedBuffers;
+
         this.descriptors = descriptors;
         this.classes = classes;
     }
@@ -146,8 +143,7 @@ final class HeadSlots {
             return false;
         }
         long offset = keyOffset(descriptor);
-        return mappedMemory.contains(offset, key.length)
-                && KeyBytes.equal(mappedMemory, offset, key);
+        return mappedMemory.contains(offset, key.length) && mappedMemory.matches(offset, key);
     }
 
     byte[] key(long descriptor) {
@@ -171,9 +167,7 @@ final class HeadSlots {
     }
 
     int crc(long offset, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(mappedBuffers.buffer(offset, length));
-        return (int) crc.getValue();
+        return Crc32c.of(mappedMemory.buffer(offset, length));
     }
 
     // Slot headers.

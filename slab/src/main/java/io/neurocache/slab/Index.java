@@ -148,46 +148,31 @@ final class Index {
 
     /** Replaces an object of a key atomically, so that readers always find one of the two. */
     void replace(long hashLow, int oldId, int newId) {
-        long old = entry(hashLow, oldId);
-        long bucket = home(hashLow);
-        for (int probe = 0; probe < MAX_PROBES; probe++) {
-            long at = find(bucket, old);
-            if (at != 0) {
-                Check.invariant(
-                        mappedMemory.casLong(at, old, entry(hashLow, newId)),
-                        "two writers of one key");
-                return;
-            }
-            bucket = after(bucket);
-        }
-        throw new InvariantViolation("a live object has no index entry");
+        exchange(hashLow, oldId, entry(hashLow, newId));
     }
 
     /** Removes the entry of a live object. */
     void remove(long hashLow, int id) {
+        decrementCounts(hashLow, exchange(hashLow, id, 0));
+        entries.decrementAndGet();
+    }
+
+    /** Overwrites the entry of a live object, and returns its bucket's distance from home. */
+    private int exchange(long hashLow, int id, long replacement) {
         long entry = entry(hashLow, id);
         long bucket = home(hashLow);
         for (int probe = 0; probe < MAX_PROBES; probe++) {
-            long at = find(bucket, entry);
-            if (at != 0) {
-                Check.invariant(mappedMemory.casLong(at, entry, 0), "two writers of one key");
-                decrementCounts(hashLow, probe);
-                entries.decrementAndGet();
-                return;
+            for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
+                long at = address(bucket) + 8L * i;
+                if (mappedMemory.getLongAcquire(at) == entry) {
+                    Check.invariant(
+                            mappedMemory.casLong(at, entry, replacement), "two writers of one key");
+                    return probe;
+                }
             }
             bucket = after(bucket);
         }
         throw new InvariantViolation("a live object has no index entry");
-    }
-
-    private long find(long bucket, long entry) {
-        long address = address(bucket);
-        for (int i = 0; i < Geometry.BUCKET_ENTRIES; i++) {
-            if (mappedMemory.getLongAcquire(address + 8L * i) == entry) {
-                return address + 8L * i;
-            }
-        }
-        return 0;
     }
 
     private void decrementCounts(long hashLow, int buckets) {

@@ -28,7 +28,7 @@ final class ObjectStore {
 
     final MappedMemory mappedMemory;
     final Geometry geometry;
-    final MappedBuffers mappedBuffers;
+
     final PageAllocator pages;
     final Descriptors descriptors;
     final HeadSlots headSlots;
@@ -50,10 +50,10 @@ final class ObjectStore {
         this.hash = SipHash.oneThree(superblock.seed0(), superblock.seed1());
         // A different seed than the index uses, so that neither hash reveals the other.
         this.stateHash = SipHash.oneThree(~superblock.seed1(), ~superblock.seed0());
-        this.mappedBuffers = mappedMemory.windows();
+
         this.pages = new PageAllocator(mappedMemory, geometry);
         this.descriptors = new Descriptors(mappedMemory, geometry, pages, stateHash);
-        this.headSlots = new HeadSlots(mappedMemory, mappedBuffers, descriptors, geometry.classes);
+        this.headSlots = new HeadSlots(mappedMemory, descriptors, geometry.classes);
         this.index = new Index(mappedMemory, geometry, descriptors, headSlots, this::release);
         for (int i = 0; i < STRIPES; i++) {
             stripes[i] = new ReentrantLock();
@@ -401,27 +401,6 @@ final class ObjectStore {
         return descriptors.hashLow(descriptor);
     }
 
-    boolean removeById(int id) {
-        long handle = descriptors.isDescriptor(id) ? descriptors.tryRetainLive(id) : Slab.NONE;
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        try {
-            return remove(handle);
-        } finally {
-            release(handle);
-        }
-    }
-
-    /** See {@link Slab#forEach}. */
-    void forEach(LongConsumer visitor) {
-        for (int page = geometry.firstDataPage; page < geometry.pages; page++) {
-            if (pages.classOfPage(page) == SizeClasses.DESCRIPTOR) {
-                pages.forEachUsed(page, descriptor -> visit(descriptor, visitor));
-            }
-        }
-    }
-
     /** See {@link Slab#heldObjects}. */
     int heldObjects() {
         int[] held = {0};
@@ -470,7 +449,9 @@ final class ObjectStore {
     private void afterUnlink(long handle) {
         count(descriptors.offset(handle), -1);
         try {
-            notifyKeyRemoved(handle);
+            for (KeyListener listener : keyListeners) {
+                listener.removed(handle);
+            }
             notifyRemoved(Descriptors.id(handle));
         } finally {
             release(handle);
@@ -480,12 +461,6 @@ final class ObjectStore {
     private void notifyKeyAdded(long handle) {
         for (KeyListener listener : keyListeners) {
             listener.added(handle);
-        }
-    }
-
-    private void notifyKeyRemoved(long handle) {
-        for (KeyListener listener : keyListeners) {
-            listener.removed(handle);
         }
     }
 
@@ -507,5 +482,28 @@ final class ObjectStore {
 
     private static int stripeOf(long hashLow) {
         return (int) (hashLow >>> 32) & (STRIPES - 1);
+    }
+
+    /**
+     * The content of an object's head slot and descriptor. Its arrays are not modified after
+     * construction, and instances are compared only by identity.
+     *
+     * @param key the key
+     * @param meta the meta bytes
+     * @param table the extents of the body; empty if the body is in the head slot
+     * @param bodyLength the length of the body in bytes
+     * @param bodyCrc the CRC-32C of the whole body
+     */
+    // A record for its brevity; descriptions are never compared.
+    @SuppressWarnings("ArrayRecordComponent")
+    record Description(byte[] key, byte[] meta, Extent[] table, long bodyLength, int bodyCrc) {
+
+        /** Returns the number of bytes in the head slot after its header. */
+        long headBytes() {
+            return HeadSlots.tableBytes(table.length)
+                    + (long) key.length
+                    + meta.length
+                    + (table.length == 0 ? bodyLength : 0);
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 
 /**
  * Finds the objects in a slab file and rebuilds all derived state.
@@ -58,17 +59,13 @@ final class Recovery {
         return highestSequence;
     }
 
-    private interface Visitor {
-        void visit(long descriptor);
-    }
-
-    private void forEachDescriptor(Visitor visitor) {
+    private void forEachDescriptor(LongConsumer visitor) {
         Geometry geometry = store.geometry;
         for (int page = geometry.firstDataPage; page < geometry.pages; page++) {
             if (pages.classOfPage(page) == SizeClasses.DESCRIPTOR) {
                 long start = geometry.pageStart(page);
                 for (int at = 0; at < geometry.pageBytes; at += Descriptors.BYTES) {
-                    visitor.visit(start + at);
+                    visitor.accept(start + at);
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.neurocache.slab;
 
+import io.neurocache.slab.ObjectStore.Description;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * first. Safe from any thread.
  */
 final class Replacement {
-    private static final Extent[] NO_EXTENTS = {};
 
     private final ObjectStore store;
     private final EvictingAllocator space;
@@ -25,17 +25,8 @@ final class Replacement {
         this.space = space;
     }
 
-    /** See {@link Slab#replaceMeta}. */
-    long replaceMeta(long old, byte[] meta, long millis) {
-        return replace(old, null, meta, millis);
-    }
-
-    /** See {@link Slab#rename}. */
-    long rename(long old, byte[] key, byte[] meta, long millis) {
-        return replace(old, key, meta, millis);
-    }
-
-    private long replace(long old, byte @Nullable [] newKey, byte[] meta, long millis) {
+    /** See {@link Slab#replaceMeta}, or {@link Slab#rename} if there is a new key. */
+    long replace(long old, byte @Nullable [] newKey, byte[] meta, long millis) {
         Descriptors descriptors = store.descriptors;
         long from = descriptors.offset(old);
         if (meta.length > Slab.MAX_META_BYTES || !descriptors.isLive(old)) {
@@ -52,10 +43,11 @@ final class Replacement {
         long renewed = Slab.NONE;
         try {
             byte[] key = newKey == null ? store.headSlots.key(from) : newKey;
-            renewed =
-                    descriptors.extents(from) > 0
-                            ? takeOver(old, handle, key, meta, millis)
-                            : copy(old, handle, key, meta, millis);
+            Extent[] table = store.headSlots.table(from);
+            long length = descriptors.bodyLength(from);
+            Description description =
+                    new Description(key, meta, table, length, descriptors.bodyCrc(from));
+            renewed = renew(old, handle, description, millis);
         } finally {
             if (renewed == Slab.NONE) {
                 // Also if the reclaimer or a listener threw.
@@ -65,56 +57,24 @@ final class Replacement {
         return renewed;
     }
 
-    private long takeOver(long old, long handle, byte[] key, byte[] meta, long millis) {
-        long from = store.descriptors.offset(old);
-        Description description =
-                new Description(
-                        key,
-                        meta,
-                        store.headSlots.table(from),
-                        store.descriptors.bodyLength(from),
-                        store.descriptors.bodyCrc(from));
-        long head = allocateHead(description);
+    private long renew(long old, long handle, Description description, long millis) {
+        long head = space.allocateHead(description.headBytes());
         if (head == PageAllocator.NONE) {
             return Slab.NONE;
         }
-        describe(old, handle, head, description, millis);
-        return publish(old, handle, head, description);
-    }
-
-    private long copy(long old, long handle, byte[] key, byte[] meta, long millis) {
-        long from = store.descriptors.offset(old);
-        int length = (int) store.descriptors.bodyLength(from);
-        int crc = store.descriptors.bodyCrc(from);
-        Description description = new Description(key, meta, NO_EXTENTS, length, crc);
-        long head = allocateHead(description);
-        if (head == PageAllocator.NONE) {
-            return Slab.NONE;
-        }
-        store.mappedMemory.copyWithin(
-                store.headSlots.runOffset(from, 0),
-                head + SizeClasses.SLOT_HEADER_BYTES + key.length + meta.length,
-                length);
-        describe(old, handle, head, description, millis);
-        return publish(old, handle, head, description);
-    }
-
-    private long allocateHead(Description description) {
-        long bytes = description.headBytes();
-        if (bytes > store.geometry.pageBytes - SizeClasses.SLOT_HEADER_BYTES) {
-            return PageAllocator.NONE;
-        }
-        return space.allocate((int) bytes);
-    }
-
-    private void describe(long old, long handle, long head, Description description, long millis) {
         Descriptors descriptors = store.descriptors;
-        store.describe(handle, head, description, millis);
         long from = descriptors.offset(old);
         long to = descriptors.offset(handle);
+        if (description.table().length == 0) {
+            long length = description.bodyLength();
+            long end = head + SizeClasses.SLOT_HEADER_BYTES + description.headBytes();
+            store.mappedMemory.copyWithin(store.headSlots.runOffset(from, 0), end - length, length);
+        }
+        store.describe(handle, head, description, millis);
         descriptors.verifiedAtSeconds(to, descriptors.verifiedAtSeconds(from));
         int used = descriptors.lastAccessSeconds(from);
         descriptors.lastAccessSeconds(to, used == 0 ? (int) (millis / 1000) : used);
+        return publish(old, handle, head, description);
     }
 
     private long publish(long old, long handle, long head, Description description) {

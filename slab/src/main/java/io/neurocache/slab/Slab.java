@@ -29,7 +29,7 @@ public final class Slab implements AutoCloseable {
     public static final long NONE = 0;
 
     /** The number of longs per object that the eviction policy can use. */
-    public static final int POLICY_WORDS = 4;
+    public static final int POLICY_WORDS = 2;
 
     /** The maximum length of a key in bytes. */
     public static final int MAX_KEY_BYTES = 0xffff;
@@ -45,7 +45,7 @@ public final class Slab implements AutoCloseable {
 
     private static final int EPOCH_SHIFT = 40;
 
-    private final MappedSlab open;
+    private final SlabFile file;
     private final ObjectStore store;
     private final EvictingAllocator space;
     private final Replacement replacement;
@@ -56,8 +56,8 @@ public final class Slab implements AutoCloseable {
     private final long epoch;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Slab(MappedSlab open, SlabConfig config, Reclaimer reclaimer) {
-        this.open = open;
+    private Slab(SlabFile file, SlabFile.Mapped open, SlabConfig config, Reclaimer reclaimer) {
+        this.file = file;
         this.store = open.store();
         this.clock = config.clock();
         this.sync = config.sync();
@@ -94,14 +94,15 @@ public final class Slab implements AutoCloseable {
     static Slab open(
             SlabConfig config, Reclaimer reclaimer, Function<MemorySegment, MappedMemory> memoryOf)
             throws IOException {
-        MappedSlab open = MappedSlab.of(config, memoryOf);
+        Geometry geometry = Geometry.of(config.sizeBytes());
+        SlabFile file = SlabFile.open(config.file());
         Slab slab = null;
         try {
-            slab = new Slab(open, config, reclaimer);
+            slab = new Slab(file, file.map(geometry, memoryOf), config, reclaimer);
             return slab;
         } finally {
             if (slab == null) {
-                open.close();
+                file.close();
             }
         }
     }
@@ -219,7 +220,7 @@ public final class Slab implements AutoCloseable {
      * @param length at most 512 MiB; an extent has at most 4 MiB
      */
     public ByteBuffer buffer(long offset, int length) {
-        return store.mappedBuffers.buffer(offset, length);
+        return store.mappedMemory.buffer(offset, length);
     }
 
     /** Returns the CRC-32C that the body had when it was written. Does not read the body. */
@@ -335,7 +336,15 @@ public final class Slab implements AutoCloseable {
 
     /** Removes the object with this id; returns false if it is not in the index. */
     public boolean removeById(int id) {
-        return store.removeById(id);
+        long handle = acquireById(id);
+        if (handle == NONE) {
+            return false;
+        }
+        try {
+            return remove(handle);
+        } finally {
+            release(handle);
+        }
     }
 
     /**
@@ -373,7 +382,7 @@ public final class Slab implements AutoCloseable {
      *     if the old one is no longer current or the slab is full
      */
     public long replaceMeta(long handle, byte[] meta) {
-        return replacement.replaceMeta(handle, meta.clone(), clock.millis());
+        return replacement.replace(handle, null, meta.clone(), clock.millis());
     }
 
     /**
@@ -387,7 +396,7 @@ public final class Slab implements AutoCloseable {
      */
     public long rename(long handle, byte[] key, byte[] meta) {
         Check.argument(key.length > 0 && key.length <= MAX_KEY_BYTES, "key length", key.length);
-        return replacement.rename(handle, key.clone(), meta.clone(), clock.millis());
+        return replacement.replace(handle, key.clone(), meta.clone(), clock.millis());
     }
 
     /**
@@ -395,7 +404,7 @@ public final class Slab implements AutoCloseable {
      * may be included.
      */
     public void forEach(LongConsumer visitor) {
-        store.forEach(visitor);
+        store.visit(1, Integer.MAX_VALUE, visitor);
     }
 
     /**
@@ -500,7 +509,7 @@ public final class Slab implements AutoCloseable {
         Superblock.writeState(store.mappedMemory, store.stateHash, epoch, true);
         force();
         try {
-            open.close();
+            file.close();
         } catch (IllegalStateException e) {
             Superblock.writeState(store.mappedMemory, store.stateHash, epoch, false);
             closed.set(false);
@@ -511,7 +520,7 @@ public final class Slab implements AutoCloseable {
     /** Leaves the file as if the process had been killed, for tests. */
     void abandon() throws IOException {
         if (closed.compareAndSet(false, true)) {
-            open.close();
+            file.close();
         }
     }
 

@@ -1,17 +1,19 @@
 package io.neurocache.slab;
 
+import io.neurocache.base.LockFile;
 import io.neurocache.base.Preallocation;
+import io.neurocache.slab.RecoveryReport.Outcome;
+import io.neurocache.slab.Superblock.Reading;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Function;
 
 /**
  * The file of a slab. It is locked against other processes, has disk blocks for every byte, and is
@@ -25,6 +27,10 @@ final class SlabFile implements AutoCloseable {
     private final FileChannel lockChannel;
     private final FileChannel channel;
     private final boolean created;
+
+    // It lives as long as the slab, which closes this file.
+    @SuppressWarnings("MustBeClosedChecker")
+    private final Arena arena = Arena.ofShared();
 
     private SlabFile(Path path, FileChannel lockChannel, FileChannel channel, boolean created) {
         this.path = path;
@@ -40,7 +46,12 @@ final class SlabFile implements AutoCloseable {
             if (directory != null) {
                 Files.createDirectories(directory);
             }
-            FileChannel lock = lock(absolute);
+            FileChannel lock =
+                    LockFile.take(
+                            absolute.resolveSibling(absolute.getFileName() + ".lock"),
+                            user ->
+                                    new SlabException(
+                                            "the slab file " + absolute + " is in use by " + user));
             try {
                 boolean created = !Files.exists(absolute);
                 FileChannel channel =
@@ -59,27 +70,32 @@ final class SlabFile implements AutoCloseable {
         }
     }
 
-    private static FileChannel lock(Path path) throws IOException {
-        FileChannel channel =
-                FileChannel.open(
-                        path.resolveSibling(path.getFileName() + ".lock"),
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.CREATE);
-        FileLock lock = null;
-        try {
-            lock = channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            throw new SlabException(
-                    "the slab file " + path + " is already open in this process", e);
-        } finally {
-            if (lock == null) {
-                channel.close();
-            }
+    /**
+     * A mapped file whose objects have not been recovered yet.
+     *
+     * @param report whether the file was new, recovered or recreated, and why
+     */
+    record Mapped(ObjectStore store, RecoveryReport report) {}
+
+    /** Allocates and maps the file, and gives it a new superblock unless it has a valid one. */
+    Mapped map(Geometry geometry, Function<MemorySegment, MappedMemory> memoryOf)
+            throws IOException {
+        Reading found =
+                channel.size() > 0 ? Superblock.read(this, geometry) : new Reading.Unusable("");
+        RecoveryReport report = RecoveryReport.empty(Outcome.RECOVERED, "");
+        if (found instanceof Reading.Unusable(String reason)) {
+            // So that it reads as zeros once it is allocated again.
+            channel.truncate(0);
+            report =
+                    RecoveryReport.empty(
+                            reason.isEmpty() ? Outcome.CREATED : Outcome.RECREATED, reason);
         }
-        if (lock == null) {
-            throw new SlabException("the slab file " + path + " is in use by another process");
-        }
-        return channel;
+        allocate(geometry.sizeBytes);
+        MappedMemory memory =
+                memoryOf.apply(channel.map(MapMode.READ_WRITE, 0, geometry.sizeBytes, arena));
+        Reading.Valid superblock =
+                found instanceof Reading.Valid valid ? valid : Superblock.create(memory, geometry);
+        return new Mapped(new ObjectStore(memory, geometry, superblock), report);
     }
 
     Path path() {
@@ -90,13 +106,8 @@ final class SlabFile implements AutoCloseable {
         return channel;
     }
 
-    /** Truncates the file, so that it reads as zeros once it is allocated again. */
-    void truncate() throws IOException {
-        channel.truncate(0);
-    }
-
     /** Allocates disk blocks for the whole file. If that fails, a new file is deleted. */
-    void allocate(long bytes) throws IOException {
+    private void allocate(long bytes) throws IOException {
         boolean grows = channel.size() < bytes;
         try {
             if (grows && Files.getFileStore(path).getUsableSpace() < bytes - channel.size()) {
@@ -132,17 +143,16 @@ final class SlabFile implements AutoCloseable {
                         + cause);
     }
 
-    MemorySegment map(long bytes, Arena arena) throws IOException {
-        return channel.map(MapMode.READ_WRITE, 0, bytes, arena);
-    }
-
-    /** Closes both files and releases the lock last. */
+    /**
+     * Unmaps the file, closes it and releases the lock last.
+     *
+     * @throws IllegalStateException if native code is reading the mapping; the file then stays open
+     */
     @Override
     public void close() throws IOException {
-        try {
+        arena.close();
+        try (lockChannel) {
             channel.close();
-        } finally {
-            lockChannel.close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import io.neurocache.slab.ObjectStore.Description;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +146,7 @@ public final class SlabWriter {
      * @param maxBytes at least 1, and at most the number of bytes written after the position
      */
     public ByteBuffer buffer(long position, int maxBytes) {
-        return body.runs().buffer(store.mappedBuffers, position, maxBytes);
+        return body.runs().buffer(store.mappedMemory, position, maxBytes);
     }
 
     /**
@@ -236,10 +237,7 @@ public final class SlabWriter {
     }
 
     private boolean placeInline(byte[] meta, long headBytes) {
-        if (headBytes > store.geometry.pageBytes - SizeClasses.SLOT_HEADER_BYTES) {
-            return false;
-        }
-        long slot = space.allocate((int) headBytes);
+        long slot = space.allocateHead(headBytes);
         if (slot == PageAllocator.NONE) {
             return false;
         }
@@ -256,10 +254,7 @@ public final class SlabWriter {
         }
         long headBytes =
                 HeadSlots.tableBytes(body.runs().count()) + (long) key.length + meta.length;
-        if (headBytes > store.geometry.pageBytes - SizeClasses.SLOT_HEADER_BYTES) {
-            return false;
-        }
-        long head = space.allocate((int) headBytes);
+        long head = space.allocateHead(headBytes);
         if (head == PageAllocator.NONE) {
             return false;
         }

@@ -1,12 +1,12 @@
 package io.neurocache.slab;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.security.SecureRandom;
-import java.util.zip.CRC32C;
 
 /**
  * The first 4 KiB of the file: its format, its layout, and the seed of its hashes.
@@ -78,7 +78,7 @@ final class Superblock {
                             + FORMAT_VERSION
                             + " is supported; delete the file to start with an empty cache");
         }
-        if (bytes.getInt(CRC_OFFSET) != crc(bytes)) {
+        if (bytes.getInt(CRC_OFFSET) != Crc32c.of(bytes.slice(0, CRC_OFFSET))) {
             return new Reading.Unusable("the superblock has a wrong checksum");
         }
         long size = bytes.getLong(16);
@@ -123,7 +123,7 @@ final class Superblock {
         bytes.putLong(24, random.nextLong());
         bytes.putLong(32, random.nextLong());
         bytes.putInt(40, geometry.firstDataPage);
-        bytes.putInt(CRC_OFFSET, crc(bytes));
+        bytes.putInt(CRC_OFFSET, Crc32c.of(bytes.slice(0, CRC_OFFSET)));
         for (int i = 8; i < CRC_OFFSET + 4; i += 8) {
             mappedMemory.putLong(i, bytes.getLong(i));
         }
@@ -146,12 +146,6 @@ final class Superblock {
     private static long markOffset(int number) {
         Check.argument(number >= 0 && number < Slab.MARKS, "no such mark", number);
         return MARKS + 2L * Long.BYTES * number;
-    }
-
-    private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, CRC_OFFSET));
-        return (int) crc.getValue();
     }
 
     /** Returns whether the slab was closed properly. */

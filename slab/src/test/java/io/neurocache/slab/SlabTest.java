@@ -347,7 +347,7 @@ class SlabTest {
             assertEquals(0, slab.policyWord(id, word));
             slab.policyWord(id, word, 17 + word);
         }
-        assertEquals(19, slab.policyWord(id, 2));
+        assertEquals(18, slab.policyWord(id, 1));
         assertThrows(IllegalArgumentException.class, () -> slab.policyWord(0, 0));
         assertThrows(IllegalArgumentException.class, () -> slab.policyWord(id, Slab.POLICY_WORDS));
         slab.release(handle);

@@ -1,6 +1,7 @@
 package io.neurocache.predict.model;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Crc32c;
 import io.neurocache.predict.eviction.ValueTables;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * Reads and writes the file with a value model's tables, 36 KB.
@@ -100,9 +100,7 @@ public final class ValueTablesFile {
     }
 
     private static int checksum(byte[] file) {
-        CRC32C crc = new CRC32C();
-        crc.update(file, 0, BYTES - Integer.BYTES);
-        return (int) crc.getValue();
+        return Crc32c.of(ByteBuffer.wrap(file, 0, BYTES - Integer.BYTES));
     }
 
     private static void require(boolean holds, String problem) throws ModelException {

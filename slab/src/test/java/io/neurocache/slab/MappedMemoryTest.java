@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class MappedBuffersTest {
+class MappedMemoryTest {
     private static final long BYTES = (5L << 30) + 4096;
 
     @TempDir private Path directory;
@@ -34,23 +34,20 @@ class MappedBuffersTest {
                     if (offset >= 0) {
                         mappedMemory.putLong(offset, offset);
                         assertEquals(offset, mappedMemory.getLongVolatile(offset));
-                        assertEquals(offset, mappedMemory.getLongUnaligned(offset));
+                        assertEquals(offset, mappedMemory.getLong(offset));
                         assertEquals(true, mappedMemory.casLong(offset, offset, offset + 1));
                         long big = Long.reverseBytes(offset + 1);
-                        assertEquals(big, mappedMemory.windows().buffer(offset, 8).getLong());
+                        assertEquals(big, mappedMemory.buffer(offset, 8).getLong());
                     }
                 }
             }
             long across = (2L << 30) - 1000;
             assertEquals(
-                    MappedBuffers.MAX_BUFFER_BYTES,
-                    mappedMemory
-                            .windows()
-                            .buffer(across, MappedBuffers.MAX_BUFFER_BYTES)
-                            .capacity());
+                    MappedMemory.MAX_BUFFER_BYTES,
+                    mappedMemory.buffer(across, MappedMemory.MAX_BUFFER_BYTES).capacity());
             assertThrows(
                     IllegalArgumentException.class,
-                    () -> mappedMemory.windows().buffer(0, MappedBuffers.MAX_BUFFER_BYTES + 1));
+                    () -> mappedMemory.buffer(0, MappedMemory.MAX_BUFFER_BYTES + 1));
             assertThrows(IndexOutOfBoundsException.class, () -> mappedMemory.getLong(BYTES));
         }
     }

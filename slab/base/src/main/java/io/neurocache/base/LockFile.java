@@ -1,0 +1,44 @@
+package io.neurocache.base;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/**
+ * A lock against other processes and against a second user in this one. The operating system
+ * releases it when the process ends for any reason. The file stays: otherwise a process could hold
+ * a lock on a deleted file, which the next one would not see.
+ */
+public final class LockFile {
+    private LockFile() {}
+
+    /**
+     * Takes the lock until the returned channel is closed.
+     *
+     * @param inUse creates the exception for a lock that "this process" or "another process" holds
+     */
+    public static FileChannel take(Path file, Function<String, IOException> inUse)
+            throws IOException {
+        FileChannel channel = FileChannel.open(file, WRITE, CREATE);
+        FileLock lock = null;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException _) {
+            throw inUse.apply("this process");
+        } finally {
+            if (lock == null) {
+                channel.close();
+            }
+        }
+        if (lock == null) {
+            throw inUse.apply("another process");
+        }
+        return channel;
+    }
+}
