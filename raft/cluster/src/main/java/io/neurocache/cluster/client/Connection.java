@@ -15,22 +15,52 @@ import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
 import io.neurocache.raft.wire.WireException;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
 
-/** An authenticated connection with one request in flight at a time. Confined to one thread. */
+/**
+ * An authenticated connection with one request in flight at a time.
+ *
+ * <p>Writes to a blocking socket cannot time out, so a timer closes the channel at the deadline.
+ * Only name resolution has no deadline. Confined to one thread.
+ */
 final class Connection implements AutoCloseable {
-    private static final int INITIAL_BYTES = 8 << 10;
+    private static final ScheduledThreadPoolExecutor TIMER =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().daemon().name("raft-client-timer").factory());
 
-    private final ByteStream stream;
-    private final ByteBuffer length = ByteBuffer.allocate(Frames.LENGTH_BYTES);
+    static {
+        TIMER.setRemoveOnCancelPolicy(true);
+    }
 
-    private Connection(ByteStream stream) {
-        this.stream = stream;
+    /** Unlike a plain socket, it is closed when its thread is interrupted. */
+    private final SocketChannel channel;
+
+    private Socket socket;
+
+    private Connection(SocketChannel channel) {
+        this.channel = channel;
+        this.socket = channel.socket();
+    }
+
+    /** Blocking work on the channel. */
+    private interface Operation<T> {
+        T run() throws IOException;
     }
 
     /**
@@ -42,54 +72,55 @@ final class Connection implements AutoCloseable {
      */
     static Connection open(Endpoint endpoint, PortSecurity security, long deadlineNanos)
             throws IOException {
-        ByteStream stream = SocketStream.open(endpoint, deadlineNanos);
-        ClusterTls tls = security.tls();
-        SharedSecret secret = security.secret();
-        if (tls != null) {
-            stream = withTls(stream, tls, endpoint, deadlineNanos);
+        InetSocketAddress address = new InetSocketAddress(endpoint.host(), endpoint.port());
+        if (address.isUnresolved()) {
+            throw new UnknownHostException("unknown host " + endpoint.host());
         }
-        Connection connection = new Connection(stream);
-        if (secret != null) {
-            try {
-                connection.prove(new HandshakeClient(secret), deadlineNanos);
-            } catch (IOException e) {
-                stream.close();
-                throw e;
-            }
-        }
-        return connection;
-    }
-
-    private static ByteStream withTls(
-            ByteStream stream, ClusterTls tls, Endpoint endpoint, long deadlineNanos)
-            throws IOException {
+        Connection connection = new Connection(SocketChannel.open());
         try {
-            return TlsStream.open(
-                    stream, tls.clientEngine(endpoint.host(), endpoint.port()), deadlineNanos);
-        } catch (SSLHandshakeException e) {
-            throw new AuthException("TLS handshake failed: " + e.getMessage(), e);
-        } catch (SSLException e) {
-            throw new AuthException("the server does not use TLS", e);
+            return connection.until(
+                    deadlineNanos, () -> connection.connect(address, endpoint.host(), security));
+        } catch (IOException e) {
+            connection.close();
+            throw e;
         }
     }
 
-    private void prove(HandshakeClient handshake, long deadlineNanos) throws IOException {
-        send(handshake.begin(), deadlineNanos);
-        send(handshake.prove(readReply(deadlineNanos)), deadlineNanos);
-        handshake.finish(readReply(deadlineNanos));
+    private Connection connect(InetSocketAddress address, String host, PortSecurity security)
+            throws IOException {
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true).connect(address);
+        ClusterTls tls = security.tls();
+        if (tls != null) {
+            startTls(tls.clientSocket(socket, host));
+        }
+        SharedSecret secret = security.secret();
+        if (secret != null) {
+            HandshakeClient handshake = new HandshakeClient(secret);
+            handshake.finish(exchange(handshake.prove(exchange(handshake.begin()))));
+        }
+        return this;
     }
 
-    private void send(AuthFrame frame, long deadlineNanos) throws IOException {
-        ByteSink sink = new ByteSink();
-        int start = sink.beginFrame();
-        AuthFrames.write(frame, sink);
-        sink.endFrame(start);
-        stream.write(ByteBuffer.wrap(sink.array(), 0, sink.length()), deadlineNanos);
+    /** The server may still reject the client's certificate afterwards (RFC 8446 §4.4.2.4). */
+    private void startTls(SSLSocket secure) throws IOException {
+        socket = secure;
+        try {
+            secure.startHandshake();
+        } catch (SSLException e) {
+            if (e.getCause() instanceof IOException lost && !(lost instanceof SSLException)) {
+                throw lost;
+            }
+            throw new AuthException(
+                    e instanceof SSLHandshakeException
+                            ? "TLS handshake failed: " + e.getMessage()
+                            : "the server does not use TLS",
+                    e);
+        }
     }
 
-    private AuthFrame readReply(long deadlineNanos) throws IOException {
-        byte[] payload = readPayload(deadlineNanos);
-        return AuthFrames.readFromServer(payload, 0, payload.length);
+    private AuthFrame exchange(AuthFrame frame) throws IOException {
+        byte[] reply = exchange(sink -> AuthFrames.write(frame, sink));
+        return AuthFrames.readFromServer(reply, 0, reply.length);
     }
 
     /**
@@ -100,12 +131,7 @@ final class Connection implements AutoCloseable {
      * @throws IOException if the connection fails
      */
     Reply exchange(Request request, long deadlineNanos) throws IOException {
-        ByteSink sink = new ByteSink();
-        int start = sink.beginFrame();
-        request.write(sink);
-        sink.endFrame(start);
-        stream.write(ByteBuffer.wrap(sink.array(), 0, sink.length()), deadlineNanos);
-        byte[] payload = readPayload(deadlineNanos);
+        byte[] payload = until(deadlineNanos, () -> exchange(request::write));
         ReplyFrame frame = ReplyReader.read(payload, 0, payload.length);
         if (frame.id() != request.id() && frame.id() != WireException.NO_ID) {
             throw WireException.framingLost(ErrorCode.INTERNAL, "the reply is for another request");
@@ -113,23 +139,57 @@ final class Connection implements AutoCloseable {
         return frame.reply();
     }
 
-    private byte[] readPayload(long deadlineNanos) throws IOException {
-        length.clear();
-        stream.fill(length, deadlineNanos);
-        int wanted = Frames.checked(length.getInt(0));
-        // Grows as bytes arrive, so that a length alone does not allocate 16 MiB.
-        byte[] payload = new byte[Math.min(wanted, INITIAL_BYTES)];
-        stream.fill(ByteBuffer.wrap(payload), deadlineNanos);
-        while (payload.length < wanted) {
-            int read = payload.length;
-            payload = Arrays.copyOf(payload, (int) Math.min(wanted, 2L * read));
-            stream.fill(ByteBuffer.wrap(payload, read, payload.length - read), deadlineNanos);
+    private byte[] exchange(Consumer<ByteSink> payload) throws IOException {
+        ByteSink sink = new ByteSink();
+        int start = sink.beginFrame();
+        payload.accept(sink);
+        sink.endFrame(start);
+        socket.getOutputStream().write(sink.array(), 0, sink.length());
+        return read(Frames.checked(ByteBuffer.wrap(read(Frames.LENGTH_BYTES)).getInt()));
+    }
+
+    /** Allocates as bytes arrive, so that a length alone does not take 16 MiB. */
+    private byte[] read(int length) throws IOException {
+        byte[] bytes = socket.getInputStream().readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException("the server closed the connection");
         }
-        return payload;
+        return bytes;
+    }
+
+    private <T> T until(long deadlineNanos, Operation<T> operation) throws IOException {
+        Future<?> timer =
+                TIMER.schedule(
+                        () -> {
+                            close();
+                            return true;
+                        },
+                        deadlineNanos - System.nanoTime(),
+                        TimeUnit.NANOSECONDS);
+        try {
+            return operation.run();
+        } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new ClosedByInterruptException();
+            }
+            throw deadlineNanos - System.nanoTime() <= 0
+                    ? new SocketTimeoutException("no reply in time")
+                    : e;
+        } finally {
+            timer.cancel(false);
+            if (deadlineNanos - System.nanoTime() <= 0) {
+                // The timer may be about to close it under the next request.
+                close();
+            }
+        }
+    }
+
+    boolean isOpen() {
+        return channel.isOpen();
     }
 
     @Override
     public void close() throws IOException {
-        stream.close();
+        channel.close();
     }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -265,14 +266,14 @@ public final class RaftClient implements AutoCloseable {
         return type.cast(reply);
     }
 
-    private Reply write(WriteFactory request) throws IOException {
+    private Reply write(Function<WriteId, Request> request) throws IOException {
         if (name.isEmpty()) {
             name = UUID.randomUUID().toString();
         }
         lastSeq++;
         boolean hasResult = false;
         try {
-            Reply reply = requestExecutor.call(request.create(new WriteId(name, lastSeq)), true);
+            Reply reply = requestExecutor.call(request.apply(new WriteId(name, lastSeq)), true);
             hasResult = isResult(reply);
             return reply;
         } finally {
@@ -302,11 +303,5 @@ public final class RaftClient implements AutoCloseable {
     @Override
     public void close() throws IOException {
         requestExecutor.close();
-    }
-
-    /** Creates a write with the given id. */
-    @FunctionalInterface
-    private interface WriteFactory {
-        Request create(WriteId writeId);
     }
 }

@@ -108,7 +108,7 @@ final class RequestExecutor implements AutoCloseable {
     private Reply exchange(Endpoint endpoint, Request request, long deadline, Round round)
             throws IOException {
         Connection open = connection;
-        if (open == null || !endpoint.equals(current)) {
+        if (open == null || !open.isOpen() || !endpoint.equals(current)) {
             close();
             current = endpoint;
             open = Connection.open(endpoint, config.security(), deadline);

@@ -14,6 +14,7 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,6 +141,22 @@ class RaftClientIT {
             assertEquals(Reason.TIMEOUT, e.reason());
             assertTrue(System.nanoTime() - start < 5_000_000_000L);
             over.countDown();
+        }
+    }
+
+    @Test
+    void anInterruptEndsACall() throws IOException {
+        Thread caller = Thread.currentThread();
+        try (FakeServer server =
+                        new FakeServer(_ -> {
+                            caller.interrupt();
+                            return Optional.empty();
+                        });
+                RaftClient client = client(30_000, server)) {
+            assertThrows(
+                    ClosedByInterruptException.class,
+                    () -> client.get(KEY, Consistency.LINEARIZABLE));
+            assertTrue(Thread.interrupted());
         }
     }
 

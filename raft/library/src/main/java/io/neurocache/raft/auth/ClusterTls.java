@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -187,11 +189,23 @@ public final class ClusterTls {
     public SSLEngine clientEngine(String host, int port) {
         SSLEngine engine = context.createSSLEngine(host, port);
         engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
+        engine.setSSLParameters(forClient(engine.getSSLParameters()));
+        return engine;
+    }
+
+    /** Does the same for a connected, blocking socket. */
+    public SSLSocket clientSocket(Socket plain, String host) throws IOException {
+        SSLSocket socket =
+                (SSLSocket)
+                        context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+        socket.setSSLParameters(forClient(socket.getSSLParameters()));
+        return socket;
+    }
+
+    private static SSLParameters forClient(SSLParameters parameters) {
         parameters.setProtocols(PROTOCOLS);
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
-        return engine;
+        return parameters;
     }
 
     /** Creates the server side of a connection; the client must present a certificate. */
