@@ -55,7 +55,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         this(
                 config,
                 Environment.real(),
-                new StateMachineFiles(
+                new ReplicatedState(
                         config.server().directory().resolve("state"), PurgeHistory.MAX_BYTES),
                 new LeaseFile(
                         config.server().directory().resolve("lease"),
@@ -67,11 +67,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     ClusterServer(
             ClusterServerConfig config,
             Environment environment,
-            StateMachineFiles files,
+            ReplicatedState state,
             LeaseStore leaseStore) {
         this.leaseStore = leaseStore;
         this.config = config;
-        this.state = new ReplicatedState(files);
+        this.state = state;
         this.raft = new RaftServer(config.server(), environment, state);
     }
 
@@ -86,9 +86,10 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
      */
     public void start(ClusterListener listener, @Nullable CacheListener cache) throws IOException {
         raft.start(driver -> {
-            RequestHandler created = new RequestHandler(config, driver, state, cache, leaseStore);
+            RequestHandler created =
+                    new RequestHandler(config, driver, state, listener, cache, leaseStore);
             handler = created;
-            return new RaftEventDispatcher(created, listener);
+            return created;
         });
     }
 

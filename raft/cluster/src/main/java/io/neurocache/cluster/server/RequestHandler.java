@@ -18,10 +18,13 @@ import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.ClientReceiver;
 import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.MemberChanges;
 import io.neurocache.raft.server.PortConnection;
+import io.neurocache.raft.server.RaftListener;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
@@ -32,9 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the requests of clients and of other servers: proposes writes, reads the state, and
- * replies when the cluster has confirmed them. Event loop only.
+ * replies when the cluster has confirmed them. Passes time and changes of the cluster to the {@link
+ * CacheCoordinator} and the {@link ClusterListener}. Event loop only.
  */
-final class RequestHandler implements ReplicatedState.Listener {
+final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     /** The size of a chunk for a client; encoded in base64, it is far below the frame limit. */
     static final int SNAPSHOT_PIECE_BYTES = 1 << 20;
 
@@ -43,6 +47,7 @@ final class RequestHandler implements ReplicatedState.Listener {
 
     private final Driver driver;
     private final ReplicatedState state;
+    private final ClusterListener listener;
     private final CacheCoordinator caches;
     private final RequestMetrics metrics;
     private final Status status;
@@ -62,10 +67,12 @@ final class RequestHandler implements ReplicatedState.Listener {
             ClusterServerConfig config,
             Driver driver,
             ReplicatedState state,
+            ClusterListener listener,
             @Nullable CacheListener cache,
             LeaseStore leaseStore) {
         this.driver = driver;
         this.state = state;
+        this.listener = listener;
         this.timeoutNanos = config.requestTimeout().toNanos();
         this.maxRequests = config.maxRequests();
         this.metrics = new RequestMetrics();
@@ -107,7 +114,8 @@ final class RequestHandler implements ReplicatedState.Listener {
 
     // ---- Requests of clients.
 
-    ClientReceiver connected(PortConnection connection) {
+    @Override
+    public ClientReceiver connected(PortConnection connection) {
         return new ClientConnection(this, connection, sink);
     }
 
@@ -270,8 +278,8 @@ final class RequestHandler implements ReplicatedState.Listener {
 
     // ---- Requests of servers.
 
-    /** Serves a request that another server has forwarded. */
-    void receivedRequest(int from, ByteString command) throws WireException {
+    @Override
+    public void receivedRequest(int from, ByteString command) throws WireException {
         if (!driver.isStopped()) {
             Request request = reader.read(command.backing(), command.offset(), command.length());
             serve(from, request, command);
@@ -333,8 +341,8 @@ final class RequestHandler implements ReplicatedState.Listener {
         }
     }
 
-    /** Handles the leader's reply to a request that this server has forwarded. */
-    void receivedReply(ByteString reply) throws WireException {
+    @Override
+    public void receivedReply(ByteString reply) throws WireException {
         if (!driver.isStopped()) {
             caches.handleReply(ReplyReader.read(reply.backing(), reply.offset(), reply.length()));
         }
@@ -347,7 +355,7 @@ final class RequestHandler implements ReplicatedState.Listener {
     }
 
     /** Proposes an entry of this leader, which does not need to know the result. */
-    void propose(Request request) {
+    private void propose(Request request) {
         ByteSink command = new ByteSink();
         request.write(command);
         driver.propose(
@@ -389,5 +397,73 @@ final class RequestHandler implements ReplicatedState.Listener {
                     caches.prefetch(prefetch);
             default -> {}
         }
+    }
+
+    @Override
+    public void applied() {
+        caches.applied(kv());
+    }
+
+    @Override
+    public void restored(SnapshotMeta snapshot) {
+        caches.setStateMachine(kv(), driver.nanoTime());
+    }
+
+    // ---- Time and the cluster.
+
+    @Override
+    public void ticked(long nowNanos) {
+        caches.tick(nowNanos, this::propose);
+        status.refresh();
+    }
+
+    @Override
+    public void iterationEnding(long nowNanos) {
+        caches.renewLease(kv(), nowNanos);
+    }
+
+    @Override
+    public void becameLeader(long term) {
+        listener.leaderChanged(term, driver.node().id());
+        caches.becameLeader(driver.nanoTime());
+    }
+
+    @Override
+    public void steppedDown() {
+        caches.steppedDown();
+    }
+
+    @Override
+    public void leaderChanged(long term, int leader) {
+        listener.leaderChanged(term, leader);
+        caches.leaderChanged(driver.nanoTime());
+    }
+
+    @Override
+    public void membersChanged() {
+        listener.membersChanged(status.members());
+        caches.edgesChanged(kv());
+    }
+
+    @Override
+    public void sent(Message message) {
+        listener.sent(message);
+    }
+
+    @Override
+    public void receivedSideChannel(int from, ByteString body) {
+        if (!driver.isStopped()) {
+            listener.receivedSideChannel(from, body);
+        }
+    }
+
+    @Override
+    public void closed() {
+        caches.close();
+    }
+
+    @Override
+    public void failed(String message) {
+        listener.failed(message);
     }
 }

@@ -6,6 +6,8 @@ import io.neurocache.cluster.protocol.LeaseHolder;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.wire.ErrorCode;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,7 +55,10 @@ final class EdgeTable {
         version++;
         edges.put(edge.member(), new Announcement(index, edge));
         if (edges.size() > MAX_EDGES) {
-            edges.values().remove(oldest());
+            edges.values()
+                    .remove(
+                            Collections.min(
+                                    edges.values(), Comparator.comparingLong(Announcement::index)));
         }
     }
 
@@ -107,15 +112,6 @@ final class EdgeTable {
     /** Returns a copy of all holders, ordered by member id. */
     List<LeaseHolder> holders() {
         return List.copyOf(holders.values());
-    }
-
-    private Announcement oldest() {
-        Announcement oldest =
-                new Announcement(Long.MAX_VALUE, edges.values().iterator().next().edge());
-        for (Announcement each : edges.values()) {
-            oldest = each.index() < oldest.index() ? each : oldest;
-        }
-        return oldest;
     }
 
     /** Returns a number that changes whenever the announcements may have changed. */

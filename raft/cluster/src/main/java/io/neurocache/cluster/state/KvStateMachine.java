@@ -44,7 +44,7 @@ public final class KvStateMachine {
     private final SessionTable sessions;
     private final PurgeHistory purges;
     private final Catalog catalog;
-    private final EdgeTable edges;
+    private final EdgeTable edges = new EdgeTable();
     private final RequestReader reader = new RequestReader();
     private long appliedIndex;
     private long configIndex;
@@ -58,33 +58,14 @@ public final class KvStateMachine {
     /** Creates one with another limit for the history of purges, which all servers must share. */
     public KvStateMachine(KvTable table, long purgeBytes) {
         this(table, new SessionTable(SessionTable.MAX_BYTES), purgeBytes, Catalog.MAX_ENTRIES);
-    }
-
-    KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes, long maxEntries) {
-        this(
-                table,
-                sessions,
-                new PurgeHistory(table, purgeBytes),
-                new Catalog(table, maxEntries),
-                new EdgeTable(),
-                0);
         Check.argument(table.size() == 0, "the table must be empty", table.size());
     }
 
-    private KvStateMachine(
-            KvTable table,
-            SessionTable sessions,
-            PurgeHistory purges,
-            Catalog catalog,
-            EdgeTable edges,
-            long appliedIndex) {
+    KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes, long maxEntries) {
         this.table = table;
         this.sessions = sessions;
-        this.catalog = catalog;
-        this.purges = purges;
-        this.edges = edges;
-        this.appliedIndex = appliedIndex;
-        this.configIndex = appliedIndex;
+        this.purges = new PurgeHistory(table, purgeBytes);
+        this.catalog = new Catalog(table, maxEntries);
     }
 
     /**
@@ -98,31 +79,18 @@ public final class KvStateMachine {
     public static KvStateMachine resume(KvTable table, long purgeBytes, InputStream in)
             throws IOException {
         SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        PurgeHistory purges = new PurgeHistory(table, purgeBytes);
-        Catalog kept = new Catalog(new EmptyKvTable(), Catalog.MAX_ENTRIES);
-        EdgeTable edges = new EdgeTable();
-        SnapshotMeta meta =
-                new SnapshotReader(new EmptyKvTable(), sessions, purges, kept, edges).read(in);
-        Catalog catalog = new Catalog(table, Catalog.MAX_ENTRIES);
-        catalog.resume(kept.position());
-        catalog.setMembers(meta.configuration());
-        return new KvStateMachine(
-                table, sessions, purges, catalog, edges, meta.lastIncludedIndex());
+        KvStateMachine resumed =
+                new KvStateMachine(table, sessions, purgeBytes, Catalog.MAX_ENTRIES);
+        resumed.read(in);
+        return resumed;
     }
 
     /**
-     * Reads the position that {@link #saveSessions} stored.
-     *
-     * @param in the output of {@link #saveSessions}; closed afterwards
-     * @throws SnapshotException if the content is damaged
-     * @throws IOException if it cannot be read
+     * Reads the position at the start of {@link #saveSessions}'s output; {@link #resume} verifies
+     * all.
      */
     public static SnapshotMeta readMeta(InputStream in) throws IOException {
-        SessionTable sessions = new SessionTable(SessionTable.MAX_BYTES);
-        PurgeHistory purges = new PurgeHistory(new EmptyKvTable(), PurgeHistory.MAX_BYTES);
-        Catalog catalog = new Catalog(new EmptyKvTable(), Catalog.MAX_ENTRIES);
-        return new SnapshotReader(new EmptyKvTable(), sessions, purges, catalog, new EdgeTable())
-                .read(in);
+        return SnapshotReader.parse(in, SnapshotReader::head);
     }
 
     /**
@@ -132,8 +100,7 @@ public final class KvStateMachine {
      */
     public void saveSessions(SnapshotMeta meta, OutputStream out) throws IOException {
         try (KvSnapshot rest =
-                new KvSnapshot(
-                        appliedIndex, new EmptyKvTable(), sessions, purges, catalog, edges)) {
+                new KvSnapshot(appliedIndex, new NoKeys(), sessions, purges, catalog, edges)) {
             SnapshotWriter.write(rest, meta, out);
         }
     }
@@ -414,24 +381,47 @@ public final class KvStateMachine {
      * @throws IOException if it cannot be read
      */
     public SnapshotMeta restore(InputStream in) throws IOException {
-        appliedIndex = 0;
+        clear();
         boolean restored = false;
         try {
-            SnapshotMeta meta =
-                    new SnapshotReader(table, sessions, purges, catalog, edges).read(in);
-            appliedIndex = meta.lastIncludedIndex();
-            configIndex = appliedIndex;
-            catalog.setMembers(meta.configuration());
+            SnapshotMeta meta = read(in);
             restored = true;
             return meta;
         } finally {
             if (!restored) {
-                table.clear();
-                sessions.clear(0);
-                purges.resume(0);
-                catalog.clear();
-                edges.clear();
+                clear();
             }
         }
+    }
+
+    private SnapshotMeta read(InputStream in) throws IOException {
+        SnapshotMeta meta = new SnapshotReader(table, sessions, purges, catalog, edges).read(in);
+        appliedIndex = meta.lastIncludedIndex();
+        configIndex = appliedIndex;
+        catalog.setMembers(meta.configuration());
+        return meta;
+    }
+
+    private void clear() {
+        appliedIndex = 0;
+        table.clear();
+        sessions.clear(0);
+        purges.resume(0);
+        catalog.clear();
+        edges.clear();
+    }
+
+    /** Takes the place of a table that is kept in its own file. */
+    private static final class NoKeys implements KvTable.View {
+        @Override
+        public long size() {
+            return 0;
+        }
+
+        @Override
+        public void scan(KvTable.Visitor visitor) {}
+
+        @Override
+        public void close() {}
     }
 }

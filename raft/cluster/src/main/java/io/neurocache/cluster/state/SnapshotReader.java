@@ -96,12 +96,15 @@ final class SnapshotReader {
     }
 
     SnapshotMeta read(InputStream in) throws IOException {
-        table.clear();
-        catalog.clear();
-        edges.clear();
+        return parse(in, this::document);
+    }
+
+    /** Reads a snapshot, or its start, and closes the stream. */
+    static SnapshotMeta parse(InputStream in, JsonRecords.Reader<SnapshotMeta> reader)
+            throws IOException {
         try (in;
                 JsonParser parser = FACTORY.createParser(in)) {
-            return document(parser);
+            return reader.read(parser);
         } catch (JsonProcessingException
                 | ZipException
                 | EOFException
@@ -118,17 +121,20 @@ final class SnapshotReader {
         };
     }
 
-    private SnapshotMeta document(JsonParser in) throws IOException {
+    static SnapshotMeta head(JsonParser in) throws IOException {
         Check.argument(in.nextToken() == JsonToken.START_OBJECT, "not a JSON object");
         Check.argument(
                 SnapshotWriter.FORMAT.equals(field(in, "format", String.class)), "unknown format");
         long version = field(in, "version", Long.class);
         Check.argument(version == SnapshotWriter.VERSION, "unknown version", version);
-        SnapshotMeta meta =
-                new SnapshotMeta(
-                        field(in, "lastIncludedIndex", Long.class),
-                        field(in, "lastIncludedTerm", Long.class),
-                        field(in, "configuration", Configuration.class));
+        return new SnapshotMeta(
+                field(in, "lastIncludedIndex", Long.class),
+                field(in, "lastIncludedTerm", Long.class),
+                field(in, "configuration", Configuration.class));
+    }
+
+    private SnapshotMeta document(JsonParser in) throws IOException {
+        SnapshotMeta meta = head(in);
         lastIncludedIndex = meta.lastIncludedIndex();
         sessions.clear(field(in, "droppedSessions", Long.class));
         long sessionCount = lines(in, "sessions", Session.class, this::session);

@@ -110,7 +110,7 @@ public final class SimulatedServer {
                                 around::nanoTime,
                                 around::newRandom,
                                 (future, _) -> around.await(future)),
-                        new StateMachineFiles(
+                        new ReplicatedState(
                                 config.server().directory().resolve("state"),
                                 around.purgeHistoryBytes()),
                         machine.store);

@@ -121,7 +121,7 @@ enum ServerBug implements SimulatedBug {
             7,
             ServerBug::restoresOneOfThree,
             new Place(
-                    "cluster/server/StateMachineFiles.java",
+                    "cluster/server/ReplicatedState.java",
                     "[log.debug(\"{} cannot be read\", rest, e);]",
                     "if (!(e instanceof SnapshotException)) { throw e; }"));
 

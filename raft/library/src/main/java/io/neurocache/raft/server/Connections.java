@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,16 +66,12 @@ final class Connections {
      * connection.
      */
     boolean send(int to, PeerFrame frame) {
-        PortConnection connection = connectionTo(to);
+        PortConnection connection = servers.get(to);
         if (connection == null) {
             return false;
         }
         connection.send(frame);
         return true;
-    }
-
-    private @Nullable PortConnection connectionTo(int server) {
-        return servers.get(server);
     }
 
     /** Returns why a server's hello is rejected, or an empty string if it is accepted. */

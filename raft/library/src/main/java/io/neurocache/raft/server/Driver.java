@@ -11,6 +11,7 @@ import io.neurocache.raft.store.DamagedStateException;
 import io.neurocache.raft.store.StorageStatus;
 import io.neurocache.raft.transport.PeerLink;
 import io.neurocache.raft.wire.PeerFrame;
+import io.neurocache.raft.wire.WireException;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -80,13 +81,13 @@ public final class Driver {
     /** Confirms that this server leads, so that the state machine can be read. */
     public void read(Confirmation read) {
         scheduleFlush();
-        replica.read(read);
+        replica.proposals().read(read);
     }
 
     /** Like {@link #read}, but causes no messages: it waits for the next heartbeat. */
     public void readLazily(Confirmation read) {
         scheduleFlush();
-        replica.readLazily(read);
+        replica.proposals().readLazily(read);
     }
 
     /**
@@ -225,6 +226,18 @@ public final class Driver {
         replica.completed(new Event.Reported(hello.from(), hello.report()));
     }
 
+    /** Passes on a frame of a server that this one has accepted. */
+    void received(int from, PeerFrame frame) throws WireException {
+        switch (frame) {
+            case PeerFrame.Rpc(var message) -> replica.received(message);
+            case PeerFrame.ForwardedRequest(var request) -> listener.receivedRequest(from, request);
+            case PeerFrame.ForwardedReply(var reply) -> listener.receivedReply(reply);
+            case PeerFrame.SideChannel(var body) -> listener.receivedSideChannel(from, body);
+            case PeerFrame.Hello _, PeerFrame.Refused _ ->
+                    throw new IllegalArgumentException("handled by the connection");
+        }
+    }
+
     void statusChanged(StorageStatus changed) {
         switch (changed) {
             case StorageStatus.Ready() -> log.info("n{} disk space is available again", node.id());
@@ -292,7 +305,7 @@ public final class Driver {
 
     private void flush() {
         listener.iterationEnding(nanoClock.getAsLong());
-        replica.submit();
+        replica.proposals().submit();
         peers.flush();
         isFlushScheduled = false;
         connections.flush();

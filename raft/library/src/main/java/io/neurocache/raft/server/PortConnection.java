@@ -1,6 +1,5 @@
 package io.neurocache.raft.server;
 
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.transport.ConnectionMemory;
 import io.neurocache.raft.transport.FrameConnection;
@@ -107,42 +106,16 @@ public final class PortConnection implements FrameReceiver {
                     rejectPeer(ErrorCode.UNAUTHORIZED, rejection);
                 }
             }
-            case PeerFrame.Rpc(var message) -> {
-                if (!isPeer()) {
-                    rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
-                } else if (message.from() != peer) {
-                    rejectPeer(ErrorCode.UNAUTHORIZED, "the sender's id does not match its Hello");
-                } else {
-                    driver.replica().received(message);
-                }
-            }
-            case PeerFrame.ForwardedRequest(ByteString request) -> {
-                if (isPeer()) {
-                    driver.listener().receivedRequest(peer, request);
-                } else {
-                    rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
-                }
-            }
-            case PeerFrame.ForwardedReply(ByteString reply) -> {
-                if (isPeer()) {
-                    driver.listener().receivedReply(reply);
-                } else {
-                    rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
-                }
-            }
-            case PeerFrame.SideChannel(ByteString body) -> {
-                if (isPeer()) {
-                    driver.listener().receivedSideChannel(peer, body);
-                } else {
-                    rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
-                }
-            }
             case PeerFrame.Refused(var _, String message) -> {
                 if (isPeer()) {
                     driver.connections().rejectedBy(peer, message);
                 }
                 connection().close();
             }
+            case PeerFrame _ when !isPeer() -> rejectPeer(ErrorCode.UNAUTHORIZED, HELLO_FIRST);
+            case PeerFrame.Rpc(var message) when message.from() != peer ->
+                    rejectPeer(ErrorCode.UNAUTHORIZED, "the sender's id does not match its Hello");
+            case PeerFrame other -> driver.received(peer, other);
         }
     }
 

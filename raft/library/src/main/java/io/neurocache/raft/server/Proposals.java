@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The writes and linearizable reads that this server has passed to the core. Those of one event
  * loop iteration go there together. Event loop only.
  */
-public final class Proposals {
+final class Proposals {
     private final Consumer<Event> core;
     private final PendingWrites writes;
     private final PendingReads reads = new PendingReads();
@@ -26,7 +26,7 @@ public final class Proposals {
      * @param lastId all ids are higher than this
      * @param core gets the events
      */
-    public Proposals(int maxBatchBytes, long lastId, Consumer<Event> core) {
+    Proposals(int maxBatchBytes, long lastId, Consumer<Event> core) {
         this.writes = new PendingWrites(maxBatchBytes);
         this.lastId = lastId;
         this.core = core;
@@ -38,25 +38,25 @@ public final class Proposals {
     }
 
     /** Adds a write to the current batch. */
-    public void write(ByteString command, PendingOperation proposal) {
+    void write(ByteString command, PendingOperation proposal) {
         if (writes.add(proposal, command)) {
             propose();
         }
     }
 
     /** Adds a read to the current batch. */
-    public void read(Confirmation read) {
+    void read(Confirmation read) {
         reads.add(read);
         hasUrgentRead = true;
     }
 
     /** Adds a read to the current batch that can wait for the next heartbeat. */
-    public void readLazily(Confirmation read) {
+    void readLazily(Confirmation read) {
         reads.add(read);
     }
 
     /** Passes the current batches to the core. */
-    public void submit() {
+    void submit() {
         propose();
         if (reads.hasBatch()) {
             long id = nextId();
@@ -77,33 +77,33 @@ public final class Proposals {
     }
 
     /** Handles the position of a batch of writes in the log. */
-    public void accepted(Effect.Accepted accepted) {
+    void accepted(Effect.Accepted accepted) {
         writes.accepted(accepted);
     }
 
     /** Handles a rejected batch. */
-    public void rejected(long id, ErrorReply reason) {
+    void rejected(long id, ErrorReply reason) {
         reads.rejected(id, reason);
         writes.rejected(id, reason);
     }
 
     /** Confirms a batch of reads, whose index the state machine has applied. */
-    public void ready(Effect.ReadReady ready) {
+    void ready(Effect.ReadReady ready) {
         reads.ready(ready.readId(), ready.readIndex());
     }
 
     /** Returns the proposal that a committed entry comes from, or null. */
-    public @Nullable PendingOperation of(Entry entry) {
+    @Nullable PendingOperation of(Entry entry) {
         return writes.of(entry.index(), entry.term());
     }
 
     /** Removes the proposal of an entry that has been applied. */
-    public void applied(Entry entry) {
+    void applied(Entry entry) {
         writes.applied(entry.index());
     }
 
     /** Ends the requests whose deadline has passed. */
-    public void expire(long nowNanos) {
+    void expire(long nowNanos) {
         writes.expire(nowNanos);
         reads.expire(nowNanos);
     }

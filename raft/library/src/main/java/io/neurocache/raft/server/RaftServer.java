@@ -10,9 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.neurocache.base.Check;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Event;
-import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
@@ -36,7 +34,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,8 +154,8 @@ public final class RaftServer implements AutoCloseable {
         var network =
                 new PeerLink.Network(
                         sockets, loop, pipelines, random, environment.resolver(), clock);
-        PeerLink.Listener dispatcher = new PeerDispatcher(this::driver);
-        Peers peers = new Peers(config, network, dispatcher, node, opened.directoryId());
+
+        Peers peers = new Peers(config, network, new PeerDispatcher(), node, opened.directoryId());
         var core = new Replica.Core(node, opened, machine);
         var executors =
                 new Snapshots.Executors(
@@ -342,47 +339,22 @@ public final class RaftServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Dispatches the frames that peers send on connections made by this server, as {@link
-     * PortConnection} does for incoming connections. Event loop only.
-     */
-    static final class PeerDispatcher implements PeerLink.Listener {
-        private final Supplier<Driver> driver;
-
-        /** Creates a dispatcher for a driver that need not exist before the first frame. */
-        PeerDispatcher(Supplier<Driver> driver) {
-            this.driver = driver;
-        }
-
+    /** Passes the frames of connections that this server has made to the driver. */
+    private final class PeerDispatcher implements PeerLink.Listener {
         @Override
         public void connected(PeerFrame.Hello reply) {
-            driver.get().connections().acceptedBy(reply);
-            driver.get().connected(reply);
+            driver().connections().acceptedBy(reply);
+            driver().connected(reply);
         }
 
         @Override
-        public void received(Message message) {
-            driver.get().replica().received(message);
-        }
-
-        @Override
-        public void receivedRequest(int from, ByteString request) throws WireException {
-            driver.get().listener().receivedRequest(from, request);
-        }
-
-        @Override
-        public void receivedReply(ByteString reply) throws WireException {
-            driver.get().listener().receivedReply(reply);
-        }
-
-        @Override
-        public void receivedSideChannel(int from, ByteString body) {
-            driver.get().listener().receivedSideChannel(from, body);
+        public void received(int from, PeerFrame frame) throws WireException {
+            driver().received(from, frame);
         }
 
         @Override
         public void internalError(Throwable cause) {
-            driver.get().internalError(cause);
+            driver().internalError(cause);
         }
     }
 }

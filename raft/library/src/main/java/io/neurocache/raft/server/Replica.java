@@ -13,6 +13,7 @@ import io.neurocache.raft.Payload;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.store.RaftStorage;
+import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class Replica {
     private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
     private static final ErrorReply STATE_DISK_FULL =
-            RejectionReplies.overloaded("the disk of the state machine is full");
+            ErrorReply.overloaded("the disk of the state machine is full");
 
     /** A checkpoint costs two syncs if anything was committed since the last one. */
     private static final long CHECKPOINT_NANOS = 1_000_000_000L;
@@ -52,7 +53,6 @@ final class Replica {
     private final StorageHealth storageHealth;
     private final Applier applier;
     private final RoundTrips roundTrips;
-    private final RejectionReplies rejectionReplies;
     private final ElectionLog electionLog;
 
     private long checkpointNanos;
@@ -94,7 +94,7 @@ final class Replica {
                         proposals,
                         this::applied);
         this.roundTrips = new RoundTrips(nanoClock);
-        this.rejectionReplies = new RejectionReplies(node, peers);
+
         this.electionLog = new ElectionLog(node, peers, nanoClock.getAsLong());
     }
 
@@ -117,19 +117,8 @@ final class Replica {
         return node.leader() != HardState.NONE && node.leader() != node.id();
     }
 
-    /** Adds a linearizable read to the current batch. */
-    void read(Confirmation read) {
-        proposals.read(read);
-    }
-
-    /** Adds a read that starts no heartbeat round to the current batch. */
-    void readLazily(Confirmation read) {
-        proposals.readLazily(read);
-    }
-
-    /** Passes the current batches of commands and reads to the core. */
-    void submit() {
-        proposals.submit();
+    Proposals proposals() {
+        return proposals;
     }
 
     /** See {@link Driver#changes}. */
@@ -137,7 +126,7 @@ final class Replica {
         if (node.role() instanceof Leader) {
             return changes;
         }
-        request.failed(rejectionReplies.of(Rejection.NOT_LEADER));
+        request.failed(replyTo(Rejection.NOT_LEADER));
         return null;
     }
 
@@ -312,8 +301,7 @@ final class Replica {
                     proposals.accepted(accepted);
                 }
             }
-            case Effect.Refused refused ->
-                    rejected(refused.id(), rejectionReplies.of(refused.reason()));
+            case Effect.Refused refused -> rejected(refused.id(), replyTo(refused.reason()));
             case Effect.ReadReady ready -> {
                 if (machine.appliedIndex() >= ready.readIndex()) {
                     proposals.ready(ready);
@@ -383,5 +371,40 @@ final class Replica {
         if (!changes.rejected(id, reason)) {
             proposals.rejected(id, reason);
         }
+    }
+
+    /** Translates a rejection by the core into a reply to a client. */
+    private ErrorReply replyTo(Rejection reason) {
+        return switch (reason) {
+            case NOT_LEADER, NO_LEADER -> redirect();
+            case OVERLOADED ->
+                    ErrorReply.overloaded("too many uncommitted entries or pending reads");
+            // Not carried out, and soon there is a leader again: callers retry.
+            case TRANSFERRING ->
+                    new ErrorReply(ErrorCode.NO_LEADER, "leadership is changing; try again");
+            case CHANGE_IN_PROGRESS ->
+                    ErrorReply.overloaded("another membership change is in progress");
+            case NOT_CAUGHT_UP ->
+                    ErrorReply.overloaded("the new voter's log has not caught up yet");
+            case NO_MAJORITY ->
+                    new ErrorReply(
+                            ErrorCode.INVALID_REQUEST,
+                            "a majority of the remaining voters does not respond; start them"
+                                    + " first");
+            case INVALID_TARGET ->
+                    new ErrorReply(ErrorCode.INVALID_REQUEST, "invalid membership change");
+        };
+    }
+
+    private ErrorReply redirect() {
+        int leader = node.leader();
+        if (leader == HardState.NONE || leader == node.id()) {
+            return new ErrorReply(ErrorCode.NO_LEADER, "no leader is known");
+        }
+        String address = peers.raftAddress(leader);
+        return address.isEmpty()
+                ? new ErrorReply(
+                        ErrorCode.NO_LEADER, "the address of the leader n" + leader + " is unknown")
+                : new ErrorReply(ErrorCode.NOT_LEADER, "the leader is n" + leader, address);
     }
 }

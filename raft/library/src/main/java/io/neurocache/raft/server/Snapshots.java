@@ -28,7 +28,7 @@ public final class Snapshots {
     private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
 
     private static final ErrorReply CATCHING_UP =
-            RejectionReplies.overloaded("the state machine is catching up");
+            ErrorReply.overloaded("the state machine is catching up");
 
     private static final ErrorReply GONE =
             new ErrorReply(ErrorCode.NOT_FOUND, "the snapshot does not exist or was replaced");

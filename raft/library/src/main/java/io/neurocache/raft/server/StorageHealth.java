@@ -85,10 +85,10 @@ final class StorageHealth {
     @Nullable ErrorReply rejectionOf(ByteString command) {
         if (storage.isFull(command.length())) {
             hasRejected = true;
-            return RejectionReplies.overloaded("the disk is full");
+            return ErrorReply.overloaded("the disk is full");
         }
         if (!storage.hasRoom()) {
-            return RejectionReplies.overloaded("too many writes are waiting for the disk");
+            return ErrorReply.overloaded("too many writes are waiting for the disk");
         }
         return command.length() > Math.min(storage.maxPayloadBytes(), Frames.MAX_COMMAND_BYTES)
                 ? new ErrorReply(ErrorCode.TOO_LARGE, "the request is too large")

@@ -1,11 +1,11 @@
 package io.neurocache.raft.store;
 
+import io.neurocache.base.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** A small text file whose last line is the CRC-32C of all previous lines. Safe from any thread. */
@@ -53,8 +53,6 @@ public final class CheckedText {
     }
 
     private static String crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return "%08x".formatted(crc.getValue());
+        return "%08x".formatted(Crc32c.of(ByteBuffer.wrap(bytes, 0, length)));
     }
 }

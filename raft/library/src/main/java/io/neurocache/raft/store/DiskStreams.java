@@ -9,18 +9,22 @@ import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** Files as streams, each with one buffer outside the heap. A stream is used by one thread. */
+/** Files as buffered streams. A stream is used by one thread. */
 final class DiskStreams {
-    /** The size of the buffer for compressed input. */
-    static final int GZIP_BUFFER_BYTES = 4096;
 
     private static final int BUFFER_BYTES = 64 << 10;
 
     private DiskStreams() {}
 
-    /** Reads a file from its start. Closing the stream closes the file. */
-    static InputStream input(Disk.DiskFile file) {
-        return new Input(file);
+    /** Decompresses a file. The stream ends only if its checksum is correct. */
+    static InputStream gunzip(Disk disk, Path path) throws IOException {
+        Disk.DiskFile file = disk.open(path, Disk.Access.READ);
+        try {
+            return new GZIPInputStream(new Input(file), BUFFER_BYTES);
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
     }
 
     /** Writes a file from its start. {@code flush} writes the buffered bytes to the file. */
@@ -30,8 +34,7 @@ final class DiskStreams {
 
     /** Decompresses a file to verify its checksum. */
     static boolean isIntactGzip(Disk disk, Path file) throws IOException {
-        try (InputStream json =
-                new GZIPInputStream(input(disk.open(file, Disk.Access.READ)), GZIP_BUFFER_BYTES)) {
+        try (InputStream json = gunzip(disk, file)) {
             json.transferTo(OutputStream.nullOutputStream());
             return true;
         } catch (ZipException | EOFException e) {
@@ -41,7 +44,7 @@ final class DiskStreams {
 
     private static final class Input extends InputStream {
         private final Disk.DiskFile file;
-        private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).limit(0);
+
         private long position;
 
         Input(Disk.DiskFile file) {
@@ -50,34 +53,16 @@ final class DiskStreams {
 
         @Override
         public int read() throws IOException {
-            return hasMore() ? Byte.toUnsignedInt(buffer.get()) : -1;
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
         }
 
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
-            if (length == 0) {
-                return 0;
-            }
-            if (!hasMore()) {
-                return -1;
-            }
-            int count = Math.min(length, buffer.remaining());
-            buffer.get(target, offset, count);
-            return count;
-        }
-
-        @Override
-        public int available() throws IOException {
-            return hasMore() ? buffer.remaining() : 0;
-        }
-
-        private boolean hasMore() throws IOException {
-            if (!buffer.hasRemaining()) {
-                file.read(buffer.clear(), position);
-                buffer.flip();
-                position += buffer.limit();
-            }
-            return buffer.hasRemaining();
+            ByteBuffer buffer = ByteBuffer.wrap(target, offset, length).slice();
+            file.read(buffer, position);
+            position += buffer.position();
+            return buffer.position() == 0 && length > 0 ? -1 : buffer.position();
         }
 
         @Override

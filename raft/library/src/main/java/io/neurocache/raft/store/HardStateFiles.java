@@ -232,14 +232,19 @@ final class HardStateFiles implements Closeable {
         return new Checkpoint(bytes.getLong(88), voters);
     }
 
-    private static @Nullable ByteBuffer readValid(Disk disk, Path path) throws IOException {
-        if (!disk.exists(path)) {
-            return null;
-        }
+    /** Reads as much of a file as exists. */
+    private static ByteBuffer readRaw(Disk disk, Path path) throws IOException {
         ByteBuffer bytes = newBuffer();
-        try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
-            file.read(bytes, 0);
+        if (disk.exists(path)) {
+            try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
+                file.read(bytes, 0);
+            }
         }
+        return bytes;
+    }
+
+    private static @Nullable ByteBuffer readValid(Disk disk, Path path) throws IOException {
+        ByteBuffer bytes = readRaw(disk, path);
         return bytes.hasRemaining()
                         || bytes.getLong(0) != MAGIC
                         || bytes.getInt(8) != FORMAT_VERSION
@@ -249,21 +254,9 @@ final class HardStateFiles implements Closeable {
     }
 
     private static StorageException unreadable(Disk disk, Path path) throws IOException {
-        ByteBuffer bytes = newBuffer();
-        if (disk.exists(path)) {
-            try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
-                file.read(bytes, 0);
-            }
-        }
+        ByteBuffer bytes = readRaw(disk, path);
         if (bytes.getLong(0) == MAGIC && bytes.getInt(8) != FORMAT_VERSION) {
-            return new StorageException(
-                    StorageException.Kind.OTHER_VERSION,
-                    path
-                            + " has state format "
-                            + bytes.getInt(8)
-                            + ", but only format "
-                            + FORMAT_VERSION
-                            + " is supported");
+            return StorageException.otherVersion(path, "state", bytes.getInt(8), FORMAT_VERSION);
         }
         return StorageException.corrupt(
                 path, 0, "both copies are unreadable, so the node's last vote is unknown");

@@ -1,8 +1,8 @@
 package io.neurocache.raft.store;
 
+import io.neurocache.base.Crc32c;
 import io.neurocache.raft.store.LogRecovery.SegmentScan;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,10 +61,7 @@ record LogRecord(long index, long term, byte type, int length, int batchStart, i
     /** Returns the salt for the checksums of one generation of a segment. */
     static int salt(long logId, int generation) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
-        bytes.putLong(logId).putInt(generation).flip();
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
+        return Crc32c.of(bytes.putLong(logId).putInt(generation).flip());
     }
 
     boolean isSeal() {
@@ -115,8 +112,6 @@ record LogRecord(long index, long term, byte type, int length, int batchStart, i
     }
 
     private static int headCrc(ByteBuffer bytes, int at) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(at + 4, HEAD_BYTES - 4));
-        return (int) crc.getValue();
+        return Crc32c.of(bytes.slice(at + 4, HEAD_BYTES - 4));
     }
 }

@@ -201,15 +201,15 @@ final class LogWriter implements Disk.Writer {
 
     private void write(List<PersistRequest> writes) throws IOException {
         // The term comes first, so that no entry on disk has a later term than the hard state.
-        HardState hardState = writes.getLast().persist().hardState();
+        HardState hardState = writes.getLast().persist.hardState();
         if (!hardState.equals(state.content().hardState())) {
             untilSpaceIsAvailable(() -> state.keep(hardState));
         }
         appender.beginBatch();
         long bytes = 0;
         for (PersistRequest persistRequest : writes) {
-            persistRequest.place(appender.put(persistRequest.persist().entries()));
-            bytes += persistRequest.bytes();
+            persistRequest.pieces = appender.put(persistRequest.persist.entries());
+            bytes += persistRequest.bytes;
         }
         appender.flush();
         roomBytes = appender.roomBytes();

@@ -1,6 +1,7 @@
 package io.neurocache.raft.store;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.LockFile;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Effect;
 import io.neurocache.raft.Entry;
@@ -10,10 +11,7 @@ import io.neurocache.raft.StableLog;
 import io.neurocache.raft.store.WriteQueue.PersistRequest;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongSupplier;
@@ -49,7 +47,7 @@ public final class RaftStorage implements AutoCloseable {
 
     private final StorageConfig config;
     private final LongSupplier nanoClock;
-    private final DirectoryLock lock;
+    private final FileChannel lock;
     private final LogWriter writer;
     private final LogView view;
     private final SnapshotStore snapshots;
@@ -68,7 +66,7 @@ public final class RaftStorage implements AutoCloseable {
     private RaftStorage(
             StorageConfig config,
             LongSupplier nanoClock,
-            DirectoryLock lock,
+            FileChannel lock,
             StorageOpening.Opened opened,
             LogWriter writer) {
         this.config = config;
@@ -78,7 +76,7 @@ public final class RaftStorage implements AutoCloseable {
         this.view = opened.view();
         this.snapshots = opened.files().snapshots();
         this.hardState = opened.files().state().content().hardState();
-        this.directoryId = directoryId(opened.files().state().content().logId());
+        this.directoryId = Math.max(1, opened.files().state().content().logId() & Long.MAX_VALUE);
         this.recovery = opened.report();
         this.maxPayloadBytes = SegmentAppender.maxPayloadBytes(config.segmentBytes());
         this.lastQueuedIndex = view.lastIndex();
@@ -115,7 +113,13 @@ public final class RaftStorage implements AutoCloseable {
             LongSupplier nanoClock)
             throws IOException {
         Path absolute = StorageOpening.prepare(disk, directory);
-        DirectoryLock lock = DirectoryLock.take(absolute);
+        FileChannel lock =
+                LockFile.take(
+                        absolute.resolve("lock"),
+                        user ->
+                                new StorageException(
+                                        StorageException.Kind.IN_USE,
+                                        absolute + " is in use by " + user));
         try {
             StorageOpening.Opened opened =
                     new StorageOpening(disk, absolute, config, isRepairable).open();
@@ -137,10 +141,6 @@ public final class RaftStorage implements AutoCloseable {
      */
     public static int nodeId(Path directory) throws IOException {
         return HardStateFiles.nodeId(RealDisk.INSTANCE, directory.toAbsolutePath());
-    }
-
-    private static long directoryId(long logId) {
-        return Math.max(1, logId & Long.MAX_VALUE);
     }
 
     /** Returns the hard state found at open. */
@@ -209,7 +209,7 @@ public final class RaftStorage implements AutoCloseable {
         long persisted = writer.persistedTicket();
         for (PersistRequest persistRequest : unsettled) {
             if (persistRequest.ticket() > persisted) {
-                return Math.max(1, nanoClock.getAsLong() - persistRequest.sinceNanos());
+                return Math.max(1, nanoClock.getAsLong() - persistRequest.sinceNanos);
             }
         }
         return 0;
@@ -263,8 +263,8 @@ public final class RaftStorage implements AutoCloseable {
         Check.argument(ticket <= writer.persistedTicket(), "not persisted yet: ticket", ticket);
         while (!unsettled.isEmpty() && unsettled.getFirst().ticket() <= ticket) {
             PersistRequest persistRequest = unsettled.removeFirst();
-            if (!persistRequest.isObsolete()) {
-                view.add(persistRequest.persist().entries(), persistRequest.pieces());
+            if (!persistRequest.isObsolete) {
+                view.add(persistRequest.persist.entries(), persistRequest.pieces);
             }
         }
     }
@@ -289,11 +289,11 @@ public final class RaftStorage implements AutoCloseable {
      */
     public void restore(SnapshotMeta snapshot) throws IOException {
         confine();
-        unsettled.forEach(PersistRequest::makeObsolete);
+        unsettled.forEach(request -> request.isObsolete = true);
         view.reset(snapshot);
         view.closeBefore(Integer.MAX_VALUE);
         lastQueuedIndex = snapshot.lastIncludedIndex();
-        writer.queue().putRestore(snapshot);
+        writer.queue().put(new WriteQueue.Work.Restore(snapshot));
     }
 
     private void confine() {
@@ -326,53 +326,6 @@ public final class RaftStorage implements AutoCloseable {
         try (lock;
                 snapshots) {
             view.closeBefore(Integer.MAX_VALUE);
-        }
-    }
-
-    /**
-     * Locks the directory against other processes and against a second opening in this one. The
-     * operating system releases the lock when the process ends for any reason.
-     *
-     * <p>The file stays when storage is closed: otherwise a process could hold a lock on a deleted
-     * file, which the next one would not see. Confined to the thread that opens or closes storage.
-     */
-    static final class DirectoryLock implements AutoCloseable {
-        private final FileChannel channel;
-
-        private DirectoryLock(FileChannel channel) {
-            this.channel = channel;
-        }
-
-        static DirectoryLock take(Path directory) throws IOException {
-            FileChannel channel =
-                    FileChannel.open(
-                            directory.resolve("lock"),
-                            StandardOpenOption.WRITE,
-                            StandardOpenOption.CREATE);
-            FileLock lock = null;
-            try {
-                lock = channel.tryLock();
-            } catch (OverlappingFileLockException e) {
-                throw inUse(directory, "this process");
-            } finally {
-                if (lock == null) {
-                    channel.close();
-                }
-            }
-            if (lock == null) {
-                throw inUse(directory, "another process");
-            }
-            return new DirectoryLock(channel);
-        }
-
-        private static StorageException inUse(Path directory, String user) {
-            return new StorageException(
-                    StorageException.Kind.IN_USE, directory + " is in use by " + user);
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.raft.store;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Crc32c;
 import io.neurocache.raft.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -139,9 +140,7 @@ final class RecordReader {
             done += piece;
         }
         position = start;
-        CRC32C crc = new CRC32C();
-        crc.update(payload);
-        if ((int) crc.getValue() != record.payloadCrc()) {
+        if (Crc32c.of(ByteBuffer.wrap(payload)) != record.payloadCrc()) {
             throw StorageException.corrupt(path, position, "the payload has a wrong checksum");
         }
         try {

@@ -1,10 +1,10 @@
 package io.neurocache.raft.store;
 
+import io.neurocache.base.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The header of a segment. Records start at {@link #BYTES}, so that writing one never touches the
@@ -80,14 +80,7 @@ record SegmentHeader(
         // If the checksum fits our version, the disk has damaged the version.
         boolean fits = bytes.getInt(CRC_OFFSET) == crc(bytes.putInt(8, FORMAT_VERSION));
         if (version != FORMAT_VERSION && !fits && version >= 1 && version <= MAX_VERSION) {
-            throw new StorageException(
-                    StorageException.Kind.OTHER_VERSION,
-                    path
-                            + " has log format "
-                            + version
-                            + ", but only format "
-                            + FORMAT_VERSION
-                            + " is supported");
+            throw StorageException.otherVersion(path, "log", version, FORMAT_VERSION);
         }
         if (version != FORMAT_VERSION || !fits) {
             throw StorageException.corrupt(path, 0, "the header has a wrong checksum");
@@ -108,9 +101,7 @@ record SegmentHeader(
     }
 
     private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, CRC_OFFSET));
-        return (int) crc.getValue();
+        return Crc32c.of(bytes.slice(0, CRC_OFFSET));
     }
 
     int salt() {

@@ -1,12 +1,12 @@
 package io.neurocache.raft.store;
 
+import io.neurocache.base.Crc32c;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The header of a snapshot's gzip file (RFC 1952 §2.3). The metadata is in an extra field, which
@@ -56,9 +56,7 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
     }
 
     private static int crc(ByteBuffer bytes, int end) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(FIXED_BYTES, end - FIXED_BYTES));
-        return (int) crc.getValue();
+        return Crc32c.of(bytes.slice(FIXED_BYTES, end - FIXED_BYTES));
     }
 
     /** Reads and validates the header of a file that is named like a snapshot. */
@@ -80,14 +78,7 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
         // If the checksum fits our version, the disk has damaged the version.
         boolean fits = !bytes.hasRemaining() && fitsOurVersion(bytes, end);
         if (version != FORMAT_VERSION && !fits && version >= 1 && version <= MAX_VERSION) {
-            throw new StorageException(
-                    StorageException.Kind.OTHER_VERSION,
-                    path
-                            + " has snapshot format "
-                            + version
-                            + ", but only format "
-                            + FORMAT_VERSION
-                            + " is supported");
+            throw StorageException.otherVersion(path, "snapshot", version, FORMAT_VERSION);
         }
         if (version != FORMAT_VERSION || !fits) {
             throw StorageException.corrupt(path, FIXED_BYTES, "the header has a wrong checksum");

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -197,13 +196,7 @@ public final class SnapshotStore implements Closeable {
      * ZipException} and {@link EOFException} mean that the file is corrupt.
      */
     public InputStream open() throws IOException {
-        Disk.DiskFile file = disk.open(path, Disk.Access.READ);
-        try {
-            return new GZIPInputStream(DiskStreams.input(file), DiskStreams.GZIP_BUFFER_BYTES);
-        } catch (IOException e) {
-            file.close();
-            throw e;
-        }
+        return DiskStreams.gunzip(disk, path);
     }
 
     /**

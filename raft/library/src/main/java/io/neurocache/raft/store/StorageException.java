@@ -53,6 +53,13 @@ public final class StorageException extends IOException {
                 Kind.CORRUPT, file + " is corrupt at byte " + offset + ": " + what);
     }
 
+    static StorageException otherVersion(Path file, String what, int found, int supported) {
+        return new StorageException(
+                Kind.OTHER_VERSION,
+                "%s has %s format %s, but only format %s is supported"
+                        .formatted(file, what, found, supported));
+    }
+
     static StorageException diskFull(Path file, long wantedBytes, Throwable cause) {
         return new StorageException(Kind.DISK_FULL, fullDiskMessage(file, wantedBytes), cause);
     }

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -25,7 +26,7 @@ final class WriteQueue {
         record Batch(List<PersistRequest> writes) implements Work {}
 
         /** Install the received snapshot and drop the log. */
-        record Restore(SnapshotMeta snapshot) implements Work {}
+        record Restore(SnapshotMeta snapshot) implements Work, Item {}
 
         /** Segments before this generation are no longer needed. */
         record Release(int beforeGeneration) implements Work {}
@@ -38,17 +39,13 @@ final class WriteQueue {
     }
 
     /** An item of the queue: a write, or a restore between writes. */
-    private sealed interface Item {
-        record Write(PersistRequest pending) implements Item {}
-
-        record Restore(SnapshotMeta snapshot) implements Item {}
-    }
+    sealed interface Item {}
 
     private final Disk disk;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Deque<Item> items = new ArrayDeque<>();
-    private long bytes;
+    private final AtomicLong bytes = new AtomicLong();
     private int releaseBefore;
     private boolean isClosed;
 
@@ -57,41 +54,25 @@ final class WriteQueue {
         this.disk = disk;
     }
 
-    void put(PersistRequest persistRequest) {
-        lock.lock();
-        try {
-            items.add(new Item.Write(persistRequest));
-            bytes += persistRequest.bytes();
-            changed.signal();
-        } finally {
-            lock.unlock();
+    void put(Item item) {
+        if (item instanceof PersistRequest request) {
+            bytes.addAndGet(request.bytes);
         }
-    }
-
-    void putRestore(SnapshotMeta snapshot) {
-        lock.lock();
-        try {
-            items.add(new Item.Restore(snapshot));
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
+        change(() -> items.add(item));
     }
 
     void release(int beforeGeneration) {
-        lock.lock();
-        try {
-            releaseBefore = Math.max(releaseBefore, beforeGeneration);
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
+        change(() -> releaseBefore = Math.max(releaseBefore, beforeGeneration));
     }
 
     void close() {
+        change(() -> isClosed = true);
+    }
+
+    private void change(Runnable action) {
         lock.lock();
         try {
-            isClosed = true;
+            action.run();
             changed.signal();
         } finally {
             lock.unlock();
@@ -110,22 +91,12 @@ final class WriteQueue {
 
     /** Returns the size of the entries that are queued or being written, in bytes. */
     long bytes() {
-        lock.lock();
-        try {
-            return bytes;
-        } finally {
-            lock.unlock();
-        }
+        return bytes.get();
     }
 
     /** Records that this many bytes have been written. */
     void written(long count) {
-        lock.lock();
-        try {
-            bytes -= count;
-        } finally {
-            lock.unlock();
-        }
+        bytes.addAndGet(-count);
     }
 
     /**
@@ -146,11 +117,11 @@ final class WriteQueue {
             }
             return switch (items.peek()) {
                 case null -> isClosed ? new Work.End() : new Work.Idle();
-                case Item.Restore(SnapshotMeta snapshot) -> {
+                case Work.Restore restore -> {
                     items.remove();
-                    yield new Work.Restore(snapshot);
+                    yield restore;
                 }
-                case Item.Write _ -> new Work.Batch(takeBatch(maxBytes, kept));
+                case PersistRequest _ -> new Work.Batch(takeBatch(maxBytes, kept));
             };
         } finally {
             lock.unlock();
@@ -166,12 +137,11 @@ final class WriteQueue {
     private List<PersistRequest> takeBatch(int maxBytes, HardState kept) {
         List<PersistRequest> batch = new ArrayList<>();
         long size = 0;
-        while (size < maxBytes
-                && items.peek() instanceof Item.Write(PersistRequest persistRequest)) {
+        while (size < maxBytes && items.peek() instanceof PersistRequest persistRequest) {
             items.remove();
             batch.add(persistRequest);
-            size += persistRequest.bytes();
-            if (!persistRequest.persist().hardState().equals(kept)) {
+            size += persistRequest.bytes;
+            if (!persistRequest.persist.hardState().equals(kept)) {
                 break;
             }
         }
@@ -202,14 +172,14 @@ final class WriteQueue {
      * as persisted (a volatile write), and the core's thread reads them only after reading the
      * ticket.
      */
-    static final class PersistRequest {
-        private final Effect.Persist persist;
-        private final long sinceNanos;
-        private final long bytes;
-        private List<LogView.Piece> pieces = List.of();
+    static final class PersistRequest implements Item {
+        final Effect.Persist persist;
+        final long sinceNanos;
+        final long bytes;
+        List<LogView.Piece> pieces = List.of();
 
         /** Whether the log was dropped after this request. Confined to the core's thread. */
-        private boolean isObsolete;
+        boolean isObsolete;
 
         PersistRequest(Effect.Persist persist, long sinceNanos) {
             this.persist = persist;
@@ -217,36 +187,8 @@ final class WriteQueue {
             this.bytes = persist.entries().stream().mapToLong(Entry::sizeBytes).sum();
         }
 
-        Effect.Persist persist() {
-            return persist;
-        }
-
         long ticket() {
             return persist.ticket();
-        }
-
-        long sinceNanos() {
-            return sinceNanos;
-        }
-
-        long bytes() {
-            return bytes;
-        }
-
-        List<LogView.Piece> pieces() {
-            return pieces;
-        }
-
-        void place(List<LogView.Piece> where) {
-            pieces = where;
-        }
-
-        boolean isObsolete() {
-            return isObsolete;
-        }
-
-        void makeObsolete() {
-            isObsolete = true;
         }
     }
 }

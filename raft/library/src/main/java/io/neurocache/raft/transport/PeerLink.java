@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.wire.AuthFrame;
 import io.neurocache.raft.wire.AuthFrames;
@@ -92,17 +91,8 @@ public final class PeerLink {
         /** Called when both servers have accepted each other, and every second after that. */
         void connected(PeerFrame.Hello reply);
 
-        /** Called with a Raft message of the connected server. */
-        void received(Message message);
-
-        /** Called with a request of the connected server, an unparsed JSON object. */
-        void receivedRequest(int from, ByteString request) throws WireException;
-
-        /** Called with the reply to a forwarded request, an unparsed JSON object. */
-        void receivedReply(ByteString reply) throws WireException;
-
-        /** Called with a message that is unrelated to consensus. */
-        void receivedSideChannel(int from, ByteString body);
+        /** Called with any frame of the connected server but Hello and Refused. */
+        void received(int from, PeerFrame frame) throws WireException;
 
         /** Called after an internal error that is not caused by the network. */
         void internalError(Throwable cause);
@@ -293,17 +283,13 @@ public final class PeerLink {
                 switch (PeerReader.read(bytes, offset, length)) {
                     case PeerFrame.Refused(var code, String message) -> rejected(code, message);
                     case PeerFrame.Hello reply -> receivedHello(reply);
-                    case PeerFrame.ForwardedRequest(ByteString request) ->
-                            listener.receivedRequest(to, request);
-                    case PeerFrame.ForwardedReply(ByteString reply) ->
-                            listener.receivedReply(reply);
-                    case PeerFrame.SideChannel(ByteString body) ->
-                            listener.receivedSideChannel(to, body);
-                    case PeerFrame.Rpc(Message message) -> {
-                        if (message.from() == to) {
-                            listener.received(message);
-                        }
-                    }
+                    case PeerFrame.Rpc(Message message) when message.from() != to ->
+                            log.debug(
+                                    "n{} ignored a message of n{} from n{}",
+                                    from,
+                                    message.from(),
+                                    to);
+                    case PeerFrame other -> listener.received(to, other);
                 }
             } catch (WireException e) {
                 malformed(e);

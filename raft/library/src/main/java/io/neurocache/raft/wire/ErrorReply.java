@@ -15,6 +15,11 @@ public record ErrorReply(ErrorCode code, String message, String leader) {
         this(code, message, "");
     }
 
+    /** Returns an error after which the client should retry later. */
+    public static ErrorReply overloaded(String message) {
+        return new ErrorReply(ErrorCode.OVERLOADED, message);
+    }
+
     /**
      * Writes the reply as a JSON object, without the length prefix.
      *

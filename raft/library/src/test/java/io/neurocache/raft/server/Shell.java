@@ -5,7 +5,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Leader;
-import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
@@ -127,23 +126,8 @@ final class Shell implements StorageListener, AutoCloseable {
         }
 
         @Override
-        public void received(Message message) {
-            throw new AssertionError("unexpected message " + message);
-        }
-
-        @Override
-        public void receivedRequest(int from, ByteString request) {
-            throw new AssertionError("unexpected request " + request);
-        }
-
-        @Override
-        public void receivedReply(ByteString reply) {
-            throw new AssertionError("unexpected reply " + reply);
-        }
-
-        @Override
-        public void receivedSideChannel(int from, ByteString body) {
-            throw new AssertionError("unexpected message " + body);
+        public void received(int from, PeerFrame frame) {
+            throw new AssertionError("unexpected frame " + frame);
         }
 
         @Override
