@@ -146,7 +146,6 @@ public final class Slab implements AutoCloseable {
         return store.descriptors.isDescriptor(id) ? store.descriptors.tryRetainLive(id) : NONE;
     }
 
-    /** Returns the id of the object. */
     public int id(long handle) {
         return Descriptors.id(handle);
     }

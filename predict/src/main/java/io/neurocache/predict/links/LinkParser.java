@@ -41,7 +41,6 @@ public final class LinkParser {
         }
     }
 
-    /** Creates a parser with limits. */
     public LinkParser(Limits limits) {
         this.limits = limits;
     }

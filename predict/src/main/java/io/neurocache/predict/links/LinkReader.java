@@ -27,7 +27,6 @@ public final class LinkReader {
     private final LinkParser.Limits limits;
     private final LinkParser parser;
 
-    /** Creates a reader with limits. */
     public LinkReader(LinkParser.Limits limits) {
         this.limits = limits;
         this.parser = new LinkParser(limits);

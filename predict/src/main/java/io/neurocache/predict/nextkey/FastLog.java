@@ -4,7 +4,7 @@ package io.neurocache.predict.nextkey;
  * Fast natural logarithm, from a table of 2,048 mantissas.
  *
  * <p>The error is at most 0.00025, far below the accuracy of any probability here. {@code Math.log}
- * took a third of the time of a prediction. Safe from any thread.
+ * took a third of the time of a prediction.
  */
 final class FastLog {
     private static final int MANTISSA_BITS = 11;

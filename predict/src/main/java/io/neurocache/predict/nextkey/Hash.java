@@ -1,6 +1,6 @@
 package io.neurocache.predict.nextkey;
 
-/** 64-bit hashes of keys and of combinations. Safe from any thread. */
+/** 64-bit hashes of keys and of combinations. */
 final class Hash {
     private static final long ODD = 0x9E3779B97F4A7C15L;
 

@@ -48,7 +48,6 @@ public final class Ranker {
     private long steps;
     private long rankedAgain;
 
-    /** Creates an untrained ranker. */
     public Ranker(RankerConfig config, List<CandidateSource> sources) {
 
         keyTable = new KeyTable(config.keys(), config.seed());
@@ -173,7 +172,6 @@ public final class Ranker {
         mixer.mix(step);
     }
 
-    /** Returns the statistics. */
     public RankerStats stats() {
         ContextTable table = contexts.table();
         return new RankerStats(

@@ -33,7 +33,6 @@ public final class PrefetchGainEstimator {
     private double hitsWithout;
     private long counted;
 
-    /** Creates two empty shadow caches. */
     public PrefetchGainEstimator() {}
 
     /** An object of a shadow cache, with the time when it becomes stale in ms since the epoch. */

@@ -280,7 +280,6 @@ public final class PrefetchPlanner {
         }
     }
 
-    /** Returns the statistics. */
     public PrefetchStats stats() {
         return new PrefetchStats(
                 prefetches,

@@ -24,7 +24,6 @@ public final class LruTable<V> {
 
     private record Entry<V>(V value, int bytes) {}
 
-    /** Creates an empty table. */
     public LruTable(long maxBytes) {
         Check.argument(maxBytes > 0, "maxBytes must be positive", maxBytes);
         this.maxBytes = maxBytes;

@@ -86,7 +86,6 @@ public sealed interface CacheSize {
 
     /** A share of the footprint, above 0 and at most 1. */
     record Share(double share) implements CacheSize {
-        /** Validates the share. */
         public Share {
             Check.argument(share > 0 && share <= 1, "share must be above 0 and at most 1");
         }
@@ -104,7 +103,6 @@ public sealed interface CacheSize {
 
     /** Bytes, or objects if the trace has no sizes. */
     record Bytes(long bytes) implements CacheSize {
-        /** Validates the size. */
         public Bytes {
             Check.argument(bytes > 0, "size must be positive", bytes);
         }

@@ -38,7 +38,6 @@ public record OutageComparison(double saved, double worstSaved, List<Row> rows) 
      */
     public record Row(String policy, long failures, long misses, double cost) {}
 
-    /** Copies the rows. */
     public OutageComparison {
         rows = List.copyOf(rows);
     }

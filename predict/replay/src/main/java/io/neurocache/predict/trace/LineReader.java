@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads lines with bounded memory: of longer ones, only the first 64 KiB are returned. Lines are
- * decoded as ISO 8859-1, which preserves every byte, whatever the encoding. Confined to one thread.
+ * decoded as ISO 8859-1, which preserves every byte, whatever the encoding.
  */
 final class LineReader {
     private static final int MAX_LINE_BYTES = 1 << 16;

@@ -9,7 +9,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Collects the requests of a trace in order. Confined to one thread.
+ * Collects the requests of a trace in order.
  *
  * <p>A builder with a {@linkplain #limit limit} keeps a sample of the keys once there are too many
  * requests: all requests for half of the keys, then for a quarter and so on. A cache that is
@@ -72,7 +72,6 @@ public final class TraceBuilder {
     private int maxRequests = NO_LIMIT;
     private int maxNameBytes = NO_LIMIT;
 
-    /** Creates a builder for a trace with a name. */
     public TraceBuilder(String name) {
         this.name = name;
     }

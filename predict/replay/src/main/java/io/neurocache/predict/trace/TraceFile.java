@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file that is unpacked while it is read: gzip here, and zstd, xz and bzip2 by their programs.
- * Confined to one thread.
  */
 final class TraceFile implements Closeable {
     /** Names standard input. */

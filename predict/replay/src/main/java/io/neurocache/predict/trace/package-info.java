@@ -9,6 +9,9 @@
  * }
  * long tenth = trace.footprint() / 10;
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @NullMarked
 package io.neurocache.predict.trace;

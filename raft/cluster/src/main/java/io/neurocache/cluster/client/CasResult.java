@@ -2,7 +2,7 @@ package io.neurocache.cluster.client;
 
 import io.neurocache.cluster.protocol.Content;
 
-/** The result of a compare-and-set. Immutable; safe from any thread. */
+/** The result of a compare-and-set. */
 public sealed interface CasResult {
     /**
      * The key was set.

@@ -8,8 +8,6 @@ import java.util.List;
 /**
  * The configuration of a client.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param endpoints servers of the cluster, 1 to {@link #MAX_ENDPOINTS}; the first one that responds
  *     is used
  * @param timeout the timeout of a call including redirects and retries; 1 ms to an hour
@@ -26,7 +24,6 @@ public record ClientConfig(List<Endpoint> endpoints, Duration timeout, PortSecur
         this(endpoints, timeout, PortSecurity.NONE);
     }
 
-    /** Checks the arguments. */
     public ClientConfig {
         endpoints = List.copyOf(endpoints);
         Check.argument(

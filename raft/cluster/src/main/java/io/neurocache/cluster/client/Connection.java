@@ -37,7 +37,7 @@ import javax.net.ssl.SSLSocket;
  * An authenticated connection with one request in flight at a time.
  *
  * <p>Writes to a blocking socket cannot time out, so a timer closes the channel at the deadline.
- * Only name resolution has no deadline. Confined to one thread.
+ * Only name resolution has no deadline.
  */
 final class Connection implements AutoCloseable {
     private static final ScheduledThreadPoolExecutor TIMER =

@@ -6,15 +6,12 @@ import java.util.List;
 /**
  * The address of a server's Raft port.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param host a host name or IP address, without brackets
  * @param port 1 to 65535
  */
 public record Endpoint(String host, int port) {
     private static final int MAX_PORT = 65_535;
 
-    /** Checks the arguments. */
     public Endpoint {
         if (host.isEmpty() || port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(

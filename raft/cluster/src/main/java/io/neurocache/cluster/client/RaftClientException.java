@@ -58,7 +58,6 @@ public final class RaftClientException extends IOException {
         };
     }
 
-    /** Returns the reason of the failure. */
     public Reason reason() {
         return reason;
     }

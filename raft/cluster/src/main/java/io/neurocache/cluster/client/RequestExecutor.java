@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * ends. The timeout applies to the whole call.
  *
  * <p>The caller decides whether a request may be sent twice. If not, it is retried only after
- * replies that say that nothing was done. Confined to one thread.
+ * replies that say that nothing was done.
  */
 final class RequestExecutor implements AutoCloseable {
     /** The maximum number of redirects in a round. */

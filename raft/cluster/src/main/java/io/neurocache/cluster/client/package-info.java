@@ -11,6 +11,9 @@
  *     Optional<Reply.Found> found = client.get(ByteString.utf8("alpha"), Consistency.LINEARIZABLE);
  * }
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.cluster.client;

@@ -4,7 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 
 /**
- * Size, hash and expiry of a cached object. Immutable; safe from any thread.
+ * Size, hash and expiry of a cached object.
  *
  * @param size the size of its body in bytes
  * @param hash the SHA-256 of its body, {@value #HASH_BYTES} bytes
@@ -14,7 +14,6 @@ public record CacheObject(long size, ByteString hash, long expires) {
     /** The size of a hash in bytes. */
     public static final int HASH_BYTES = 32;
 
-    /** Checks the arguments. */
     public CacheObject {
         Check.argument(size >= 0, "size must not be negative", size);
         Check.argument(hash.length() == HASH_BYTES, "hash must have 32 bytes", hash.length());

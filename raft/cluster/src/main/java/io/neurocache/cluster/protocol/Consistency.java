@@ -2,7 +2,7 @@ package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** The consistency of a read. Safe from any thread. */
+/** The consistency of a read. */
 public enum Consistency {
     /** Sees every write that was acknowledged before the read was sent. */
     LINEARIZABLE("linearizable"),

@@ -2,7 +2,7 @@ package io.neurocache.cluster.protocol;
 
 import io.neurocache.raft.ByteString;
 
-/** The value of a key, or its absence. Immutable; safe from any thread. */
+/** The value of a key, or its absence. */
 public sealed interface Content {
     /** The key does not exist. */
     record Absent() implements Content {}

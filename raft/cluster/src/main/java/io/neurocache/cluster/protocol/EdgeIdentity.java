@@ -8,7 +8,7 @@ import io.neurocache.raft.wire.Encoded;
 import java.util.List;
 
 /**
- * Address and public keys of a member's edge. Immutable; safe from any thread.
+ * Address and public keys of a member's edge.
  *
  * @param member the member's id
  * @param address host:port of the edge, for QUIC and TCP

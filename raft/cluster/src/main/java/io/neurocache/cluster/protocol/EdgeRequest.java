@@ -13,10 +13,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request about the edges of the members and the objects in their caches. Immutable; safe from
- * any thread.
- */
+/** A request about the edges of the members and the objects in their caches. */
 public sealed interface EdgeRequest extends Request {
 
     /** A request that goes through the log. */

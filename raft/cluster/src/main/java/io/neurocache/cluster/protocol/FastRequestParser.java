@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It finds all fields in a single pass and leaves them in the frame's array. It never rejects a
  * frame but leaves everything unusual, valid or not, to {@link JacksonRequestParser}. So it needs
- * no error messages and no rare cases. Confined to one thread.
+ * no error messages and no rare cases.
  */
 final class FastRequestParser {
     private static final int ID = 0;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <p>The first pass checks that the frame is JSON, and finds the id and the operation, which may
  * come last. It is enough for put, get, cas and del. A second pass maps any other request to its
- * record, so nothing is buffered for an operation that is not known yet. Safe from any thread.
+ * record, so nothing is buffered for an operation that is not known yet.
  */
 final class JacksonRequestParser {
     private static final Set<String> KNOWN =

@@ -1,7 +1,7 @@
 package io.neurocache.cluster.protocol;
 
 /**
- * A member's edge, as known to the cluster. Immutable; safe from any thread.
+ * A member's edge, as known to the cluster.
  *
  * @param identity what the member announced
  * @param isDrained whether an operator has drained it

@@ -6,7 +6,7 @@ import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.Default;
 import io.neurocache.raft.wire.JsonText;
 
-/** A request to the key-value store. Immutable; safe from any thread. */
+/** A request to the key-value store. */
 public sealed interface KvRequest extends Request {
 
     /** A write to a single key. */

@@ -5,8 +5,7 @@ import io.neurocache.base.Check;
 
 /**
  * The log's record that a node may serve from its cache. Only such nodes get leases, and only they
- * can delay a purge. Both times include the margin for clock drift. Immutable; safe from any
- * thread.
+ * can delay a purge. Both times include the margin for clock drift.
  *
  * @param index of the entry that registered it
  * @param leaseMillis the length of its leases; 0 once its last one has ended
@@ -20,7 +19,6 @@ public record LeaseHolder(
     /** The limit of each time: 30 days. */
     public static final long MAX_MILLIS = 30 * 86_400_000L;
 
-    /** Checks the arguments. */
     public LeaseHolder {
         Check.argument(member >= 1, "invalid member id", member);
         Check.argument(leaseMillis >= 0 && leaseMillis <= MAX_MILLIS, "invalid lease", leaseMillis);

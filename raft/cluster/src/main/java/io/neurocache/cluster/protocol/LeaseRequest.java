@@ -7,7 +7,6 @@ import java.util.List;
 
 /**
  * A request about the right of nodes to serve from their caches (docs/internals/decisions/0009).
- * Immutable; safe from any thread.
  */
 public sealed interface LeaseRequest extends Request {
 

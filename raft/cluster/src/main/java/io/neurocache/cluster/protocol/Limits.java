@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Limits for client requests. Safe from any thread. */
+/** Limits for client requests. */
 public final class Limits {
     /** The maximum size of a key, in bytes of UTF-8. */
     public static final int MAX_KEY_BYTES = 1024;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.Default;
 
-/** A request that changes the members or the leader. Immutable; safe from any thread. */
+/** A request that changes the members or the leader. */
 public sealed interface MemberRequest extends Request {
     /** Returns the id of the member that it is about. */
     int member();

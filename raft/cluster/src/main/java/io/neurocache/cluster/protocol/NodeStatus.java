@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a server. Immutable; safe from any thread.
+ * The status of a server.
  *
  * @param node the server's id
  * @param version the program version
@@ -46,7 +46,6 @@ public record NodeStatus(
     /** The round-trip time is unknown. */
     public static final long UNKNOWN = -1;
 
-    /** Copies the list. */
     public NodeStatus {
         peers = List.copyOf(peers);
     }

@@ -16,7 +16,7 @@ import java.util.HexFormat;
 
 /**
  * An object that an edge holds. Reports are a large part of the log, so its JSON is short: key,
- * size, hash and expiry are four items of a flat list. Immutable; safe from any thread.
+ * size, hash and expiry are four items of a flat list.
  */
 @JsonSerialize(using = PlacedObject.Writer.class)
 @JsonDeserialize(using = PlacedObject.Reader.class)

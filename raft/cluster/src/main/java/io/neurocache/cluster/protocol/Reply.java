@@ -12,10 +12,7 @@ import io.neurocache.raft.wire.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A server's reply to a request, without the request's id, which {@link ReplyFrame} has. Immutable;
- * safe from any thread.
- */
+/** A server's reply to a request, without the request's id, which {@link ReplyFrame} has. */
 public sealed interface Reply {
     /** Returns the reply to a request that failed. */
     static Reply of(ErrorReply error) {
@@ -42,7 +39,6 @@ public sealed interface Reply {
      * @param pending the nodes that may still serve them, ordered by id
      */
     record Purged(long index, boolean found, @Default List<PendingNode> pending) implements Reply {
-        /** Copies the list. */
         public Purged {
             pending = List.copyOf(pending);
         }
@@ -69,7 +65,6 @@ public sealed interface Reply {
 
     /** A page of catalog entries; {@code more} if others follow. */
     record Entries(List<CacheEntry> entries, boolean more) implements Reply {
-        /** Copies the list. */
         public Entries {
             entries = List.copyOf(entries);
         }
@@ -84,7 +79,6 @@ public sealed interface Reply {
 
     /** A page of keys; {@code more} if others follow. */
     record Scanned(List<Item> items, boolean more) implements Reply {
-        /** Copies the list. */
         public Scanned {
             items = List.copyOf(items);
         }
@@ -117,7 +111,6 @@ public sealed interface Reply {
 
     /** The members of the cluster. */
     record Members(List<Member> members) implements Reply {
-        /** Copies the list. */
         public Members {
             members = List.copyOf(members);
         }

@@ -3,7 +3,7 @@ package io.neurocache.cluster.protocol;
 import io.neurocache.raft.wire.WireException;
 
 /**
- * A reply as it was received. Immutable; safe from any thread.
+ * A reply as it was received.
  *
  * @param id the id of the request, or {@link WireException#NO_ID} if the server could not read it
  */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads replies. The type of a reply follows from its fields, so that it can be read without the
- * request. Safe from any thread.
+ * request.
  */
 public final class ReplyReader {
     /** The replies that are read as records, by the field that only they have. */

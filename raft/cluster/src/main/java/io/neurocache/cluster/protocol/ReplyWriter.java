@@ -7,7 +7,7 @@ import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.JsonRecords;
 import io.neurocache.raft.wire.JsonText;
 
-/** Writes replies to clients. Safe from any thread. */
+/** Writes replies to clients. */
 public final class ReplyWriter {
     private ReplyWriter() {}
 

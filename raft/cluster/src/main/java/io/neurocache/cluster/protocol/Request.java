@@ -11,8 +11,7 @@ import io.neurocache.raft.wire.JsonRecords;
  *
  * <p>Each operation is a record, named by its {@link JsonTypeName}. Its components are its fields,
  * and its constructor validates them. Only put, get, cas and del are so frequent that they have
- * code to read and write them; {@link RequestReader} checks their keys and values. Immutable; safe
- * from any thread.
+ * code to read and write them; {@link RequestReader} checks their keys and values.
  */
 @JsonIgnoreProperties(value = "id", allowSetters = true)
 public sealed interface Request

@@ -13,7 +13,6 @@ import io.neurocache.raft.wire.WireException;
 public final class RequestReader {
     private final FastRequestParser fast = new FastRequestParser();
 
-    /** Creates a reader. */
     public RequestReader() {}
 
     /**

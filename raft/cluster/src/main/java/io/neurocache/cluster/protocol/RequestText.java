@@ -4,7 +4,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.JsonText;
 
-/** Writes what several requests have in common. Safe from any thread. */
+/** Writes what several requests have in common. */
 final class RequestText {
     private RequestText() {}
 

@@ -2,7 +2,7 @@ package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 
-/** A request about the contacted server or the cluster. Immutable; safe from any thread. */
+/** A request about the contacted server or the cluster. */
 public sealed interface ServerRequest extends Request {
 
     /** Reads the status of the contacted server. */

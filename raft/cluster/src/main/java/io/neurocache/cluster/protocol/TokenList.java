@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 /**
  * The access tokens of the cluster: a value in the key-value store, with one line for each. It has
  * only hashes of the secrets. {@code neuroctl} writes it, and every node reads it.
- *
- * <p>Immutable; safe from any thread.
  */
 public record TokenList(List<Token> tokens) {
     /**

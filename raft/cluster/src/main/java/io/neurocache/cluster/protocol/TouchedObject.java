@@ -14,7 +14,6 @@ import java.io.IOException;
 
 /**
  * The number of requests for an object. In JSON, key and number are two items of a flat list.
- * Immutable; safe from any thread.
  *
  * @param times at least 1
  */

@@ -3,8 +3,6 @@ package io.neurocache.cluster.protocol;
 /**
  * Identifies a write by client and sequence number, so that a retry is applied only once.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param client the name that the client chose, 1 to {@link Limits#MAX_CLIENT_BYTES} bytes; empty
  *     for a write without an id
  * @param seq the number of the client's write, from 1; 0 for a write without an id

@@ -5,6 +5,9 @@
  * Request request = reader.read(bytes, offset, length);
  * ReplyWriter.write(request.id(), handle(request), sink);
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.cluster.protocol;

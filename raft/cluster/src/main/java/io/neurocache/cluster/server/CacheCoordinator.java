@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates leases and purges for caches: renews the lease of the local cache and, on the leader,
- * grants the leases of all members (docs/internals/decisions/0009). Event loop only.
+ * grants the leases of all members (docs/internals/decisions/0009).
  */
 final class CacheCoordinator {
     static final Reply NO_MEMBER =

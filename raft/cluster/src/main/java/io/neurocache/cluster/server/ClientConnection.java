@@ -17,7 +17,7 @@ import java.util.Arrays;
  *
  * <p>Reading from a client pauses while it has {@link #MAX_REQUESTS} requests in flight or does not
  * read its replies. While memory is short, it pauses much earlier, so that busy clients are slowed
- * down before they lose a connection. Event loop only.
+ * down before they lose a connection.
  */
 final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink {
     /** The maximum number of requests in flight on a connection. */

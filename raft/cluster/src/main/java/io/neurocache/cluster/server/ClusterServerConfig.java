@@ -5,7 +5,7 @@ import io.neurocache.raft.server.RaftServerConfig;
 import java.time.Duration;
 
 /**
- * The configuration of a server. Immutable; safe from any thread.
+ * The configuration of a server.
  *
  * @param server the configuration of the Raft server
  * @param version the program version, shown in the status
@@ -29,7 +29,6 @@ public record ClusterServerConfig(
     private static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final int DEFAULT_MAX_REQUESTS = 1 << 16;
 
-    /** Checks the arguments. */
     public ClusterServerConfig {
         Check.argument(requestTimeout.toNanos() > 0, "requestTimeout must be positive");
         Check.argument(lease.toNanos() >= 10_000_000, "lease must be at least 10 ms");

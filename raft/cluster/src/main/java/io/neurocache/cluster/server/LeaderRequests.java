@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
  * Sends this server's own requests to the current leader over the existing peer connections.
  *
  * <p>Retryable requests are sent again until their deadline: when the leader changes, when a server
- * replies that it does not lead, and when no reply arrives for a while. Event loop only.
+ * replies that it does not lead, and when no reply arrives for a while.
  */
 final class LeaderRequests {
     /** The maximum number of requests in flight. */

@@ -2,7 +2,7 @@ package io.neurocache.cluster.server;
 
 /**
  * A node's right to serve from its cache (docs/internals/decisions/0009). Times are on its own
- * monotonic clock. Immutable; safe from any thread.
+ * monotonic clock.
  *
  * @param askedNanos before it was requested
  * @param staleNanos how long after its end responses of origins may still be served

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A lease in a file. It is overwritten in place and never synced, so it costs no wait for the disk,
- * and counts only until the machine reboots. Event loop only.
+ * and counts only until the machine reboots.
  */
 final class LeaseFile implements LeaseStore {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseFile.class);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * because the request also acknowledges the purge.
  *
  * <p>The edge never has more than the leader assumes, also after a restart: the lease is shortened
- * and saved <em>before</em> a request says so. Event loop only.
+ * and saved <em>before</em> a request says so.
  */
 final class LeaseRenewer {
     private static final long MAX_INTERVAL_NANOS = 1_000_000_000;

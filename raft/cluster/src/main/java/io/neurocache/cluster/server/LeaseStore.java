@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node's lease for its next process. A lease must not outlive the clock that it refers to,
- * nor writes to the cache that were not synced: both end when the machine stops. Event loop only.
+ * nor writes to the cache that were not synced: both end when the machine stops.
  */
 interface LeaseStore {
     /**

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * than the moment from which the holder counts. When a lease has ended, it writes the time that is
  * left to the log, so that an election or a restart does not start that time again.
  *
- * <p>Every server keeps a table, because it may be elected. Event loop only.
+ * <p>Every server keeps a table, because it may be elected.
  */
 final class LeaseTable {
     private static final long MILLI = 1_000_000;

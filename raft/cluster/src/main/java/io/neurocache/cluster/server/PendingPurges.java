@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /**
  * Purges that this server, as the leader, has applied but not replied to. Each waits a short time
  * for the nodes that have a lease. Bounded by the core's limit for uncommitted entries and by the
- * number of requests in flight. Event loop only.
+ * number of requests in flight.
  */
 final class PendingPurges {
     /** It is committed, but only the next leader learns when all edges have applied it. */

@@ -8,7 +8,7 @@ import io.neurocache.raft.server.Confirmation;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 
-/** A request that has no reply yet. It gets exactly one reply. Event loop only. */
+/** A request that has no reply yet. It gets exactly one reply. */
 final class PendingRequest implements Confirmation {
     private static final Reply FULL =
             new Reply.Failed(ErrorCode.OVERLOADED, "too many replies are waiting to be sent");

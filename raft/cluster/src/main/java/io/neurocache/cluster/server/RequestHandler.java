@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves the requests of clients and of other servers: proposes writes, reads the state, and
  * replies when the cluster has confirmed them. Passes time and changes of the cluster to the {@link
- * CacheCoordinator} and the {@link ClusterListener}. Event loop only.
+ * CacheCoordinator} and the {@link ClusterListener}.
  */
 final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     /** The size of a chunk for a client; encoded in base64, it is far below the frame limit. */

@@ -7,5 +7,8 @@
  *     server.status(); // safe from any thread
  * }
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to the event loop, unless it says otherwise.
  */
 package io.neurocache.cluster.server;

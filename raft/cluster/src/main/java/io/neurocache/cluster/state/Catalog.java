@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * current and where it is; the space in the caches limits their number. When the catalog is full, a
  * clock hand moves over the entries and evicts the least recently used of the next few (sampled
  * LRU). The hand is part of the state, so that every server evicts the same entries.
- *
- * <p>Confined to the thread that applies entries.
  */
 final class Catalog {
     /** A million entries take about 150 MB in the table's file. */

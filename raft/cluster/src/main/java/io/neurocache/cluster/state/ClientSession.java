@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The results of a client's latest writes, in a ring of {@link #WINDOW} sequence numbers.
  *
  * <p>A result is a single long: its type in the lowest bits, the log index above. Only the value
- * that a failed compare-and-set found is stored separately, if it is short. Confined to the thread
- * that applies entries.
+ * that a failed compare-and-set found is stored separately, if it is short.
  */
 final class ClientSession {
     /** The number of writes that a client may have in flight, in any order. */

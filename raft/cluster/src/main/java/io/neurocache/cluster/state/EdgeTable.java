@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * every snapshot.
  *
  * <p>A removed member's entry is dropped. As a server may announce its edge before it is a member,
- * there can be more edges than members. Above a limit, the oldest announcement is dropped. Confined
- * to the thread that applies entries.
+ * there can be more edges than members. Above a limit, the oldest announcement is dropped.
  */
 final class EdgeTable {
     private static final int MAX_EDGES = 2 * Configuration.MAX_MEMBERS;

@@ -3,7 +3,7 @@ package io.neurocache.cluster.state;
 import io.neurocache.raft.ByteString;
 
 /**
- * A key, its value and the index of its last write. Immutable; safe from any thread.
+ * A key, its value and the index of its last write.
  *
  * @param index the index of the log entry that last set the key
  */

@@ -3,7 +3,7 @@ package io.neurocache.cluster.state;
 import io.neurocache.cluster.protocol.EdgeRequest;
 
 /**
- * An applied purge. Immutable; safe from any thread.
+ * An applied purge.
  *
  * @param index the index of its log entry
  */

@@ -6,7 +6,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.wire.ErrorCode;
 import java.util.List;
 
-/** The result of a write, which is the same on every server. Immutable; safe from any thread. */
+/** The result of a write, which is the same on every server. */
 public sealed interface KvResult {
 
     /** The key was set by the log entry at this index. */

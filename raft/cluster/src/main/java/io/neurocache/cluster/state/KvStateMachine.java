@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Applies commands to the table of keys, in log order.
  *
  * <p>A command is the client's unmodified request. One that is invalid or not a write changes
- * nothing and gets the same rejection on every server. Confined to the thread that applies entries.
+ * nothing and gets the same rejection on every server.
  */
 public final class KvStateMachine {
 

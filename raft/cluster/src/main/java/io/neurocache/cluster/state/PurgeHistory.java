@@ -20,8 +20,6 @@ import java.util.function.Consumer;
  * key     0x00, then the index (8 bytes)
  * value   target (1), whether it is soft (1), then the names, each ended by a line feed
  * </pre>
- *
- * <p>Confined to the thread that applies entries.
  */
 public final class PurgeHistory {
     /** Holds a week of four purges a second with names of 75 bytes. */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Collects the items of one reply to a scan, up to the request's limit and {@link #MAX_BYTES}. One
- * more item shows that others follow. Confined to the thread that applies entries.
+ * more item shows that others follow.
  *
  * @param <T> the type of the items
  */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An evicted session looks like one that never existed. After the first eviction, an unknown
  * client must therefore start with sequence number 1. A late retry with a higher number is rejected
- * instead of being applied twice. Confined to the thread that applies entries.
+ * instead of being applied twice.
  */
 final class SessionTable {
     /** The maximum memory of all sessions: enough for about 25,000 clients. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a snapshot into a state machine's tables, one line at a time. Validates format, limits,
- * order and counts. Confined to the thread that applies entries.
+ * order and counts.
  */
 final class SnapshotReader {
     private static final int MAX_DEPTH = 8;

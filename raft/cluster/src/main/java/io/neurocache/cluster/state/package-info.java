@@ -13,6 +13,9 @@
  *     SnapshotWriter.write(snapshot, meta, out); // on another thread
  * }
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to the thread that applies entries, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.cluster.state;

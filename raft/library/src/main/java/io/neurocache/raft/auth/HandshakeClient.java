@@ -8,7 +8,7 @@ import io.neurocache.raft.wire.ErrorCode;
 
 /**
  * The client side of the handshake with the shared secret. The server must prove itself first, so
- * an impostor gets no proof that could be used to guess the secret. Confined to one thread.
+ * an impostor gets no proof that could be used to guess the secret.
  */
 public final class HandshakeClient {
     private static final long BEGIN_ID = 1;
@@ -18,7 +18,6 @@ public final class HandshakeClient {
     private final byte[] nonce = SharedSecret.nonce();
     private boolean isServerVerified;
 
-    /** Creates a handshake that has not started. */
     public HandshakeClient(SharedSecret secret) {
         this.secret = secret;
     }

@@ -14,7 +14,6 @@ public final class HandshakeServer {
     private final byte[] serverNonce = SharedSecret.nonce();
     private byte @Nullable [] clientNonce;
 
-    /** Creates a handshake that has not started. */
     public HandshakeServer(SharedSecret secret) {
         this.secret = secret;
     }

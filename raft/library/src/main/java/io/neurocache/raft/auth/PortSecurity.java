@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The secret and certificates of one side of a connection. If both are present, both are required.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param secret the shared secret; null if none is required
  * @param tls the certificates; null for unencrypted connections
  */

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files that contain a port's secret and certificates. They can be read again after a change.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param secret the file with the shared secret, or null
  * @param tls the files with the certificates, or null
  */

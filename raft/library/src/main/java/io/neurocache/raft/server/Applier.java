@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Applies committed entries to the state machine, and retries while its disk is full.
  *
  * <p>Entries that could not be applied are not buffered. They are read from the log again, which is
- * not compacted in the meantime because no snapshot is taken. Event loop only.
+ * not compacted in the meantime because no snapshot is taken.
  */
 final class Applier {
     private static final Logger log = LoggerFactory.getLogger(Applier.class);

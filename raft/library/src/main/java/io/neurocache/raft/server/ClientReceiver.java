@@ -2,7 +2,7 @@ package io.neurocache.raft.server;
 
 import io.neurocache.raft.wire.WireException;
 
-/** Serves the requests that arrive on a {@link PortConnection}. Event loop only. */
+/** Serves the requests that arrive on a {@link PortConnection}. */
 public interface ClientReceiver {
     /** Handles a request; the bytes are valid only during the call. */
     void request(byte[] bytes, int offset, int length);

@@ -2,7 +2,7 @@ package io.neurocache.raft.server;
 
 /**
  * A request that waits until the cluster has confirmed something: the index of a linearizable read,
- * a change of the members, or a snapshot. Event loop only.
+ * a change of the members, or a snapshot.
  */
 public interface Confirmation extends PendingOperation {
     /**

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The event loop also serves the Raft port, so that a request is read, proposed and replied to
  * on a single thread. Requests that arrive in the same event loop iteration share a proposal, a
- * read, a write to the log and one flush per connection. Event loop only.
+ * read, a write to the log and one flush per connection.
  */
 public final class Driver {
     private static final Logger log = LoggerFactory.getLogger(Driver.class);

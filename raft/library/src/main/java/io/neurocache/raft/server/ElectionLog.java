@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs elections and votes at DEBUG, and for whom a server without a leader waits at INFO. The core
- * does not log, so elections are described by their messages. Event loop only.
+ * does not log, so elections are described by their messages.
  */
 final class ElectionLog {
     private static final Logger log = LoggerFactory.getLogger(ElectionLog.class);

@@ -5,8 +5,6 @@ import io.neurocache.base.Check;
 /**
  * A server of the cluster and its addresses.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param id the server's id, from 1
  * @param host a host name or IP address
  * @param port the Raft port, 1 to 65535; 0 for a single server that takes any free port
@@ -29,7 +27,6 @@ public record MemberAddress(int id, String host, int port, String service, Kind 
         this(id, host, port, service, Kind.VOTER);
     }
 
-    /** Checks the arguments. */
     public MemberAddress {
         Check.argument(id >= 1, "a member's id must be at least 1", id);
         Check.argument(!host.isEmpty(), "a member needs a host");

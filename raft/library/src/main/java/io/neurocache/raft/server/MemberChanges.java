@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A new voter joins as a learner and is promoted once it has caught up. A voter without the log
  * would count towards majorities that it cannot serve.
- *
- * <p>Event loop only.
  */
 public final class MemberChanges {
     private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);

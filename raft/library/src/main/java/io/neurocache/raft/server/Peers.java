@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An address in the configuration takes precedence over an initial one. There are no connections
  * to non-members (servers that were removed, or whose addition is not known here yet). Replies to
- * them use the connection that they made. Event loop only.
+ * them use the connection that they made.
  */
 final class Peers {
     private static final Logger log = LoggerFactory.getLogger(Peers.class);

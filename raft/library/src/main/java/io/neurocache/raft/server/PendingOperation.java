@@ -4,7 +4,7 @@ import io.neurocache.raft.wire.ErrorReply;
 
 /**
  * An operation that waits for the cluster. If it was proposed as a command, {@link
- * StateMachine#apply} gets it with the committed entry, unless it fails before. Event loop only.
+ * StateMachine#apply} gets it with the committed entry, unless it fails before.
  */
 public interface PendingOperation {
     /** Returns the time at which it fails, on the server's clock, in nanoseconds. */

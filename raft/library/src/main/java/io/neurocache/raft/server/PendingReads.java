@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * Linearizable reads. All reads of one event loop iteration are confirmed by the core together.
  *
- * <p>Bounded by the number of requests that each connection may have in flight. Event loop only.
+ * <p>Bounded by the number of requests that each connection may have in flight.
  */
 final class PendingReads {
     private static final ErrorReply NOT_CONFIRMED =

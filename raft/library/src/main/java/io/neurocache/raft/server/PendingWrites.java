@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Proposed writes: those of the current event loop iteration, which are proposed together, and
  * those in the log that have not been applied yet.
  *
- * <p>Bounded by the core's limit for uncommitted entries. Event loop only.
+ * <p>Bounded by the core's limit for uncommitted entries.
  */
 final class PendingWrites {
     private static final ErrorReply NOT_CONFIRMED =

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An incoming connection of the Raft port, from a client or, after its hello, from another server.
  * Frames of clients go to a {@link ClientReceiver}. A client that closes its output still receives
- * the replies to its requests. Event loop only.
+ * the replies to its requests.
  */
 public final class PortConnection implements FrameReceiver {
     private static final String HELLO_FIRST = "expected Hello as the first frame from a peer";

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes and linearizable reads that this server has passed to the core. Those of one event
- * loop iteration go there together. Event loop only.
+ * loop iteration go there together.
  */
 final class Proposals {
     private final Consumer<Event> core;

@@ -3,7 +3,7 @@ package io.neurocache.raft.server;
 import io.neurocache.base.Counters;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The counters of a server since its start. */
+/** The counters of a server since its start. Safe from any thread. */
 public final class RaftCounters extends Counters {
     public final LongAdder ignoredMessages =
             counter(
@@ -16,6 +16,5 @@ public final class RaftCounters extends Counters {
                     "faults",
                     "Requests and connections that failed because of an internal error.");
 
-    /** Creates counters at zero. */
     public RaftCounters() {}
 }

@@ -16,8 +16,6 @@ import java.util.TreeSet;
 /**
  * The configuration of a server.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param id this server's id, from 1
  * @param cluster the name of the cluster; servers of other clusters are rejected
  * @param listen the address for clients and peers; port 0 takes any free port
@@ -72,7 +70,6 @@ public record RaftServerConfig(
      */
     private static final int MAX_APPEND_BYTES = 128 << 10;
 
-    /** Checks the arguments. */
     public RaftServerConfig {
         members = List.copyOf(members);
         Check.argument(id >= 1, "id must be at least 1", id);

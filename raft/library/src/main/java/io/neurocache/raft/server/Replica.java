@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * out its effects in order.
  *
  * <p>Its {@link Driver} decides when batches are submitted and output is flushed, and stops the
- * server if an effect fails. Event loop only.
+ * server if an effect fails.
  */
 final class Replica {
     private static final Logger log = LoggerFactory.getLogger(Replica.class);

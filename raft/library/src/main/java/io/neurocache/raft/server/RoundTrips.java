@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * eighth.
  *
  * <p>If a round carries entries, the time includes the member's disk. There is one measurement per
- * member at a time, so the clock is read only twice per round. Event loop only.
+ * member at a time, so the clock is read only twice per round.
  */
 final class RoundTrips {
     /** The average expires after this time without a reply. */

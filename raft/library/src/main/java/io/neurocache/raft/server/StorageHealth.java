@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects stalled log writes, and rejects client writes while the disk is full. If that lasts,
- * another server should lead, whose disk may have space. Event loop only.
+ * another server should lead, whose disk may have space.
  */
 final class StorageHealth {
     /** Log writes are stalled when one has waited for this many election timeouts. */

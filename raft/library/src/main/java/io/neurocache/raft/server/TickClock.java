@@ -10,8 +10,6 @@ import io.neurocache.raft.RaftNode;
  * If the whole pause counted at once, a leader would step down and a follower would start an
  * election without need. So at most {@value #MAX_AT_ONCE} ticks of a pause count, and the loop
  * reads its sockets before it counts more.
- *
- * <p>Event loop only.
  */
 final class TickClock {
     static final int MAX_AT_ONCE = 2;

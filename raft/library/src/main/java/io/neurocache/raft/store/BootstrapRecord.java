@@ -21,8 +21,6 @@ import java.util.stream.Collectors;
  * and a CRC-32C of all previous lines. The line of the learners is omitted if the cluster has no
  * learners.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param cluster the name of the cluster
  * @param voters the ids of the initial voters
  * @param learners the ids of the initial learners
@@ -34,7 +32,6 @@ public record BootstrapRecord(
     private static final String MEMBERS = "\nmembers ";
     private static final String LEARNERS = "\nlearners ";
 
-    /** Copies the members. */
     public BootstrapRecord {
         voters = new TreeSet<>(voters);
         learners = new TreeSet<>(learners);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A small text file whose last line is the CRC-32C of all previous lines. Safe from any thread. */
+/** A small text file whose last line is the CRC-32C of all previous lines. */
 public final class CheckedText {
     private static final String CRC = "\ncrc32c ";
     private static final int MAX_BYTES = 64 << 10;

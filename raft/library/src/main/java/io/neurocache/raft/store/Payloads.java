@@ -15,8 +15,7 @@ import java.util.TreeSet;
 
 /**
  * Encodes payloads for records. A command is stored as it is; a configuration as three lists of ids
- * and two maps, for addresses and data directories, each with its length first. Stateless; safe
- * from any thread.
+ * and two maps, for addresses and data directories, each with its length first.
  */
 final class Payloads {
     /** UTF-8 needs up to four bytes for each character. */

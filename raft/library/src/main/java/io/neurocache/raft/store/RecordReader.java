@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the records of a segment in sequence, through a buffer.
  *
- * <p>The buffer belongs to the caller and can serve several readers in turn. Confined to one
- * thread.
+ * <p>The buffer belongs to the caller and can serve several readers in turn.
  */
 final class RecordReader {
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096).asReadOnlyBuffer();

@@ -22,8 +22,6 @@ import java.nio.file.Path;
  * 48 CRC-32C of bytes 0 to 48
  * </pre>
  *
- * <p>Immutable; safe from any thread.
- *
  * @param logId drawn at random when the directory was created
  * @param generation the number of the segment in this log; never used twice
  * @param firstIndex the index of the next entry, unless it truncates the log

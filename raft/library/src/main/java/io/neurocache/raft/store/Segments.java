@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Names the files of the Raft log: its segments, numbered by generation, and the {@linkplain
- * SpareSegments preallocated spare files}. Stateless; safe from any thread.
+ * SpareSegments preallocated spare files}.
  */
 final class Segments {
     private static final Pattern SEGMENT = Pattern.compile("log-(\\d{10})\\.seg");

@@ -22,8 +22,6 @@ import java.nio.file.Path;
  * 28 configuration, see {@link Payloads}
  *  . CRC-32C of the field from 0 to here
  * </pre>
- *
- * <p>Immutable; safe from any thread.
  */
 record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
     static final int FORMAT_VERSION = 2;

@@ -11,8 +11,6 @@ import java.util.List;
  * <p>The log is a sequence of runs. A run has entries with consecutive indexes in one segment, with
  * nothing but seals between them. A truncation ends a run, and the replacing entries start another
  * one, later in the file or in the next segment.
- *
- * <p>Confined to one thread.
  */
 final class SparseLogIndex {
     private static final int STRIDE = 32;

@@ -6,8 +6,6 @@ import java.time.Duration;
 /**
  * The limits of a node's storage.
  *
- * <p>Immutable; safe from any thread.
- *
  * @param nodeId the id of the node; files of other nodes are rejected
  * @param segmentBytes the size of a log file, from 16 KiB to 1 GiB. Small segments mean more files
  *     and more pauses to start a new one, large ones are released later by compaction. A change
@@ -36,7 +34,6 @@ public record StorageConfig(
     private static final int MAX_SEGMENT_BYTES = 1 << 30;
     private static final int MIN_BATCH_BYTES = 4 << 10;
 
-    /** Checks the ranges. */
     public StorageConfig {
         Check.argument(nodeId >= 1, "nodeId must be at least 1, not", nodeId);
         Check.argument(

@@ -73,7 +73,6 @@ public final class StorageException extends IOException {
         return "no space left on the disk for " + wantedBytes + " more bytes of " + file;
     }
 
-    /** Returns the kind of the failure. */
     public Kind kind() {
         return kind;
     }

@@ -10,8 +10,6 @@ package io.neurocache.raft.store;
  * any       Failed    a write or sync failed for another reason; final
  * any       Closed    closed; final
  * </pre>
- *
- * <p>Immutable; safe from any thread.
  */
 public sealed interface StorageStatus {
 

@@ -16,6 +16,9 @@
  * storage.settle(ticket);
  * node.step(new Event.Persisted(ticket));
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.raft.store;

@@ -8,7 +8,7 @@ import io.neurocache.raft.wire.AuthFrames;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.WireException;
 
-/** The gate of an outgoing connection. Event loop only. */
+/** The gate of an outgoing connection. */
 final class ClientHandshakeGate extends HandshakeGate {
     private final HandshakeClient handshake;
 

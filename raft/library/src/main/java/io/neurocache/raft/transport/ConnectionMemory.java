@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a connection holds: itself, incomplete frames, requests in flight and output. For a client,
- * all of it is charged to the budget of {@link LoopBuffers}. Event loop only.
+ * all of it is charged to the budget of {@link LoopBuffers}.
  */
 public final class ConnectionMemory {
     private final LoopBuffers buffers;

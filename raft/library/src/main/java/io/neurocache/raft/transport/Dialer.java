@@ -19,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * Establishes the connections of a {@link PeerLink}, one at a time: resolves the host name,
  * connects, and tries again with exponential backoff and jitter. The link reports the outcome of
  * each connection.
- *
- * <p>Event loop only.
  */
 final class Dialer {
     private static final Logger log = LoggerFactory.getLogger(Dialer.class);

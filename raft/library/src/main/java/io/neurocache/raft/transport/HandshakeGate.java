@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Blocks a connection until the handshake succeeds. Until then the receiver gets no events of the
  * open connection, and frames are limited to the size of a handshake frame.
- *
- * <p>Event loop only.
  */
 abstract class HandshakeGate implements FrameReceiver {
     private final FrameReceiver receiver;

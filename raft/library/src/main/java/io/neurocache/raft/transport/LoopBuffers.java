@@ -11,8 +11,6 @@ import java.net.InetSocketAddress;
  *
  * <p>A quarter of the memory is for {@link PendingHandshakes}, so that unauthenticated clients
  * cannot displace clients that are authenticated.
- *
- * <p>Event loop only.
  */
 public final class LoopBuffers {
     /** The initial size of the input buffer, which equals the size of Netty's largest reads. */

@@ -38,8 +38,6 @@ import org.slf4j.LoggerFactory;
  * <p>Both sides send a Hello first. This side repeats it every second and closes the connection
  * after {@value #MAX_UNANSWERED_HELLOS} seconds without any reply. TCP alone would detect the end
  * of a network outage up to two minutes later.
- *
- * <p>Event loop only.
  */
 public final class PeerLink {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * handshakes.
  *
  * <p>At the limit, the address with most of them loses its oldest one. A handshake needs only two
- * round trips, so that is the one most likely to be idle on purpose. Event loop only.
+ * round trips, so that is the one most likely to be idle on purpose.
  */
 public final class PendingHandshakes {
     private static final Logger log = LoggerFactory.getLogger(PendingHandshakes.class);

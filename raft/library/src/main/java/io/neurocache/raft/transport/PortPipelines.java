@@ -20,7 +20,7 @@ import javax.net.ssl.SSLEngine;
  * its receiver is not notified.
  *
  * <p>The cryptography of TLS handshakes runs on another thread, so that unauthenticated clients do
- * not block the event loop. Event loop only.
+ * not block the event loop.
  */
 public final class PortPipelines {
     private static final int KEEP_ALIVE_SECONDS = 15;

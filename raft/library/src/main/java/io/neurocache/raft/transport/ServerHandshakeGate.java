@@ -13,7 +13,7 @@ import io.neurocache.raft.wire.WireException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The gate of an incoming connection. Event loop only. */
+/** The gate of an incoming connection. */
 final class ServerHandshakeGate extends HandshakeGate {
     private static final Logger log = LoggerFactory.getLogger(ServerHandshakeGate.class);
 

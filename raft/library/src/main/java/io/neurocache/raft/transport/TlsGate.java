@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the TLS handler. It hides the connection from later handlers until the TLS handshake has
- * succeeded, and hides TLS errors. Event loop only.
+ * succeeded, and hides TLS errors.
  */
 final class TlsGate extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(TlsGate.class);

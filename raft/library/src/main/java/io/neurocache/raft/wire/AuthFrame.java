@@ -11,8 +11,6 @@ import io.neurocache.raft.ByteString;
  *   client  Prove      its proof over both
  *   server  Accepted
  * </pre>
- *
- * <p>Immutable; safe from any thread.
  */
 public sealed interface AuthFrame {
     /** The client starts the handshake. */

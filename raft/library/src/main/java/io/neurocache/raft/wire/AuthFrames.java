@@ -3,7 +3,7 @@ package io.neurocache.raft.wire;
 import io.neurocache.raft.ByteString;
 import java.util.Set;
 
-/** Reads and writes {@link AuthFrame}s. Safe from any thread. */
+/** Reads and writes {@link AuthFrame}s. */
 public final class AuthFrames {
     /** The maximum size of a handshake frame; the actual frames have a few hundred bytes. */
     public static final int MAX_BYTES = 1024;

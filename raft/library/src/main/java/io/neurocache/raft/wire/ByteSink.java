@@ -8,7 +8,7 @@ import java.util.Arrays;
  * A growing byte array with methods for writing JSON and frames.
  *
  * <p>A buffer may wrap {@link #array} to avoid a copy, but then nothing more may be written to this
- * sink. To reuse the sink, copy the bytes and call {@link #reset}. Confined to one thread.
+ * sink. To reuse the sink, copy the bytes and call {@link #reset}.
  */
 public final class ByteSink {
     private static final int INITIAL_BYTES = 256;
@@ -17,7 +17,6 @@ public final class ByteSink {
     private byte[] array = new byte[INITIAL_BYTES];
     private int length;
 
-    /** Creates an empty sink. */
     public ByteSink() {}
 
     /** Returns the backing array, which may be longer than {@link #length}. */

@@ -2,7 +2,7 @@ package io.neurocache.raft.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/** The error codes of replies. Safe from any thread. */
+/** The error codes of replies. */
 public enum ErrorCode {
     /** The key or member does not exist. */
     NOT_FOUND("NotFound"),

@@ -3,7 +3,7 @@ package io.neurocache.raft.wire;
 import java.util.Set;
 
 /**
- * The reason why a request failed. Immutable; safe from any thread.
+ * The reason why a request failed.
  *
  * @param leader the leader's Raft address if the code is {@link ErrorCode#NOT_LEADER}, else empty
  */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * an error that names the field.
  *
  * <p>Unknown fields are ignored. Of lists and objects only the presence is noted, except for the
- * {@code error} of a reply. Confined to one thread.
+ * {@code error} of a reply.
  */
 public final class Fields {
     /** Values that are neither a string, a 64-bit integer nor a boolean. */

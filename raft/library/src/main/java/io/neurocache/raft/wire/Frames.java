@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /**
  * Splits a byte stream into frames: a four-byte big-endian length, then the payload.
  *
- * <p>The length is checked before memory is allocated for the payload. Safe from any thread.
+ * <p>The length is checked before memory is allocated for the payload.
  */
 public final class Frames {
     /** The size of the length prefix in bytes. */

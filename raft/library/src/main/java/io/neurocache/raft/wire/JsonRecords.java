@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reading is strict, because what it accepts may enter the log: every component is required
  * unless it has a {@link Default}, nothing is null, and no value is converted to another type.
- * Unknown fields are ignored. Safe from any thread.
+ * Unknown fields are ignored.
  */
 public final class JsonRecords {
     private static final ObjectMapper MAPPER =

@@ -4,7 +4,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Event.LogReport;
 import io.neurocache.raft.Message;
 
-/** A frame between servers. Immutable; safe from any thread. */
+/** A frame between servers. */
 public sealed interface PeerFrame {
     /** The protocol version of this program. */
     int PROTOCOL = 1;

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * Writes frames between servers, with the names of the Raft paper.
  *
- * <p>Commands are JSON objects already and are copied unchanged. Safe from any thread.
+ * <p>Commands are JSON objects already and are copied unchanged.
  */
 public final class PeerWriter {
     private PeerWriter() {}

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Validates and scans UTF-8, eight bytes at a time for ASCII. Safe from any thread.
+ * Validates and scans UTF-8, eight bytes at a time for ASCII.
  *
  * <p>Lenient decoders may read different bytes as the same text. Strings are compared as bytes, so
  * only the shortest encoding is accepted (RFC 3629 §3 and §4).

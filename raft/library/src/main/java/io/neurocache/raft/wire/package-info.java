@@ -13,6 +13,9 @@
  *     sink.endFrame(start);
  * }
  * }</pre>
+ *
+ * <p>Records, enums and classes without state are safe from any thread. Any other class is confined
+ * to one thread, unless it says otherwise.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.raft.wire;
