@@ -20,6 +20,7 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.QuicBuffers;
+import io.neurocache.edge.server.limits.QuicStreamCredit;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -45,6 +46,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final StreamInput.Connection streams;
     private final QuicBuffers buffers;
+    private final QuicStreamCredit credit;
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
     private int activeStreams;
@@ -53,6 +55,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private Http3Connection(ServerContext serverContext, QuicChannel channel) {
         this.serverContext = serverContext;
         this.channel = channel;
+        this.credit = new QuicStreamCredit(channel);
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         Share share =
                 serverContext.memory.openQuic(
@@ -93,7 +96,11 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private void opened(QuicStreamChannel stream) {
         activeStreams++;
         nextStreamId = Math.max(nextStreamId, stream.streamId() + STREAM_ID_STEP);
-        stream.closeFuture().addListener(_ -> activeStreams--);
+        stream.closeFuture()
+                .addListener(_ -> {
+                    activeStreams--;
+                    credit.closed(stream.streamId());
+                });
         stream.pipeline().addLast(new Http3RequestStream.Input(streams, stream, buffers));
     }
 
@@ -200,6 +207,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private void sweep(long nowNanos) {
         checkIdle(nowNanos);
         buffers.measure(nowNanos);
+        credit.check();
     }
 
     private void checkIdle(long nowNanos) {

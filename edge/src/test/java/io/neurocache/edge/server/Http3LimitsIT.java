@@ -78,6 +78,17 @@ final class Http3LimitsIT {
     }
 
     @Test
+    void responsesThatAreCanceledAfterTheirEndDoNotUseUpTheStreams() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (int i = 0; i < 2 * ServerLimits.defaults().streams(); i++) {
+                client.cancelAtHead("/bytes/5000", H3_REQUEST_CANCELLED);
+            }
+            assertTrue(client.get("/still").endsWith("/still"));
+        }
+    }
+
+    @Test
     void emptyFrameFloodsCloseTheConnection() throws Exception {
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {

@@ -195,6 +195,19 @@ final class Http3RawClient implements AutoCloseable {
         return response.text.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Sends a GET request, and cancels the response as soon as its head arrives. */
+    void cancelAtHead(String path, int code) throws Exception {
+        Answer response =
+                new Answer() {
+                    @Override
+                    protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
+                        var _ = ((QuicStreamChannel) ctx.channel()).shutdownInput(code);
+                        text.complete("");
+                    }
+                };
+        response(open(request("GET", path, response)), response);
+    }
+
     /** Sends the head of a GET request. Returns null if the server closed the connection. */
     @Nullable QuicStreamChannel request(String path) throws Exception {
         return request("GET", path, new Answer());
@@ -238,9 +251,9 @@ final class Http3RawClient implements AutoCloseable {
         end(socket);
     }
 
-    private static final class Answer extends Http3RequestStreamInboundHandler {
+    private static class Answer extends Http3RequestStreamInboundHandler {
         private final StringBuilder received = new StringBuilder();
-        private final CompletableFuture<String> text = new CompletableFuture<>();
+        final CompletableFuture<String> text = new CompletableFuture<>();
 
         /** Appends the trailers to the body. */
         @Override

@@ -1,0 +1,70 @@
+package io.neurocache.edge.server.limits;
+
+import io.netty.handler.codec.quic.QuicChannel;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a client open a new stream for each one that it has canceled. Confined to the event loop.
+ *
+ * <p>After STOP_SENDING, quiche frees a stream only when asked for its capacity. Netty 4.2.18 stops
+ * asking once it has written the end of the response, and has no public method for it. A client
+ * that cancels just then loses one of its streams for good, and in the end can send no request.
+ */
+public final class QuicStreamCredit {
+    /** QUICHE_ERR_INVALID_STREAM_STATE, the capacity of a stream that has been freed. */
+    private static final long FREED = -7;
+
+    private static final int CLOSED_PER_CHECK = 32;
+    private static final Method CAPACITY = find("streamCapacity", long.class);
+    private static final Method SEND = find("connectionSendAndFlush");
+
+    private final QuicChannel channel;
+
+    /** Those that quiche may still have, which its limit on streams bounds, and the latest. */
+    private final List<Long> closedStreams = new ArrayList<>();
+
+    private long closedCount;
+
+    public QuicStreamCredit(QuicChannel channel) {
+        this.channel = channel;
+    }
+
+    private static Method find(String name, Class<?>... parameters) {
+        try {
+            Method method =
+                    Class.forName("io.netty.handler.codec.quic.QuicheQuicChannel")
+                            .getDeclaredMethod(name, parameters);
+            method.setAccessible(true);
+            return method;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Netty has no " + name, e);
+        }
+    }
+
+    /** Records that Netty has closed a stream. */
+    public void closed(long streamId) {
+        closedStreams.add(streamId);
+        if (++closedCount % CLOSED_PER_CHECK == 0) {
+            channel.eventLoop().execute(this::check);
+        }
+    }
+
+    /** Frees the streams that were canceled, and sends the new limit. Call it periodically. */
+    public void check() {
+        if (channel.isActive() && !closedStreams.isEmpty()) {
+            closedStreams.removeIf(id -> Long.valueOf(FREED).equals(invoke(CAPACITY, id)));
+            invoke(SEND);
+        }
+    }
+
+    private @Nullable Object invoke(Method method, Object... arguments) {
+        try {
+            return method.invoke(channel, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(method.getName() + " failed", e);
+        }
+    }
+}
