@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,12 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the same nodes: no ordinary client sees an error, and afterwards the nodes hold no more memory,
  * threads, descriptors, fetches or cached bytes than before.
  *
- * <p>Runs for 20 s as fast as it goes; {@code -Dhostile.seconds=3600 -Dhostile.millis=40} makes it
- * an hour with 40 ms between what each client does, which leaves the machine usable.
+ * <p>All clients act at once, in rounds. The abusive ones do not wait for responses, so without
+ * rounds their requests would pile up on a machine that is too slow, until any request times out.
+ * {@code -Dhostile.rounds=10000} runs longer.
  */
 @Order(1)
 class HostileTrafficSlowIT {
-    private static final Duration TIME = Duration.ofSeconds(Long.getLong("hostile.seconds", 20));
+    private static final int ROUNDS = Integer.getInteger("hostile.rounds", 20);
+    private static final int WARM_UP_ROUNDS = 10;
 
     /** Buffers that Netty's pools keep, and classes and compiled code that a first use loads. */
     private static final long MAX_GROWTH_BYTES = 96 << 20;
@@ -49,9 +50,9 @@ class HostileTrafficSlowIT {
                                 "--origins",
                                 origins(good, bad).toString(),
                                 NeurodProcess.ALL_COMPILERS)) {
-            run(cluster, Duration.ofSeconds(3)); // loads classes and fills pools
+            run(cluster, WARM_UP_ROUNDS); // loads classes and fills pools
             List<Held> before = held(cluster);
-            run(cluster, TIME);
+            run(cluster, ROUNDS);
             compare(cluster, before);
             for (NeurodProcess node : cluster.allEver()) {
                 assertEquals(0, node.stop());
@@ -76,8 +77,7 @@ class HostileTrafficSlowIT {
                         .formatted(good.address(), bad.address()));
     }
 
-    private static void run(NeurodCluster cluster, Duration time) throws Exception {
-        long end = System.nanoTime() + time.toNanos();
+    private static void run(NeurodCluster cluster, int rounds) throws Exception {
         List<Traffic> all = new ArrayList<>();
         for (int i = 0; i < cluster.size(); i++) {
             NeurodProcess node = cluster.node(i);
@@ -87,12 +87,14 @@ class HostileTrafficSlowIT {
             all.add(new HostileHttp3(node.address()));
             all.add(new HostileRaftClient(cluster.endpoints().get(i)));
         }
-        List<Thread> threads = new ArrayList<>();
-        for (Traffic traffic : all) {
-            threads.add(Thread.ofPlatform().start(() -> traffic.run(end)));
-        }
-        for (Thread thread : threads) {
-            thread.join();
+        for (int i = 0;
+                i < rounds && all.stream().allMatch(each -> each.failures().isEmpty());
+                i++) {
+            List<Thread> threads =
+                    all.stream().map(each -> Thread.ofPlatform().start(each::step)).toList();
+            for (Thread thread : threads) {
+                thread.join();
+            }
         }
         for (Traffic traffic : all) {
             System.out.println(traffic);
