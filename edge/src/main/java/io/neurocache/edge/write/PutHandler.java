@@ -180,16 +180,26 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     private void stage() {
-        if (!condition.holds()) {
-            shared.keyLocks().unlock(key);
-            abandon();
-            shared.responses().preconditionFailed(exchange);
-            return;
-        }
         long now = shared.clock().millis();
         Freshness freshness =
                 Freshness.ofUpload(
                         new ResponseHead(200, storedFields), new ResponseTimes(now, now));
+        boolean isAllowed = condition.holds();
+        if (!isAllowed || !freshness.isServable(now)) {
+            shared.keyLocks().unlock(key);
+            abandon();
+            if (isAllowed) {
+                shared.responses()
+                        .text(
+                                exchange,
+                                400,
+                                "Nothing was changed: the object would expire at once. Give it a"
+                                        + " longer lifetime, or use no-cache without one.");
+            } else {
+                shared.responses().preconditionFailed(exchange);
+            }
+            return;
+        }
         byte[] meta =
                 StoredHead.encode(
                         StoredHead.Provenance.UPLOAD,

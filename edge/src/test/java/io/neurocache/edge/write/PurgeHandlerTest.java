@@ -193,6 +193,19 @@ class PurgeHandlerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"public, max-age=0, must-revalidate", "no-cache, max-age=3600"})
+    void anUploadThatWouldExpireAtOnceReplacesNothing(String cacheControl) throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(origin)) {
+            assertEquals(
+                    201, rig.send("PUT", PATH, "old", "Cache-Control", "no-cache").statusCode());
+            assertEquals(
+                    400, rig.send("PUT", PATH, "new", "Cache-Control", cacheControl).statusCode());
+            assertEquals("old", rig.get(PATH).body());
+        }
+    }
+
     @Test
     void noOriginCanConfirmAPurge() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
