@@ -293,7 +293,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                                 .distinct()
                                 .toList()
                         : sitePorts;
-        return new NameParser(routes(), ports);
+        return new NameParser(routes(), ports, !sitePorts.isEmpty());
     }
 
     /** Sets the port of the node's own listener. */

@@ -42,7 +42,8 @@ public final class NameHashes {
     /** Returns the state before the first character of a key, after its scheme. */
     static long beginPrefix(String key) {
         // A prefix covers either pages or other objects: "/" is not a prefix of any URL.
-        return next(OFFSET, CacheKey.isPage(key) ? '\u0001' : '\u0002');
+        boolean isOfPages = CacheKey.isPage(key) || key.equals(CacheKey.ALL_PAGES);
+        return next(OFFSET, isOfPages ? '\u0001' : '\u0002');
     }
 
     private static long fnv(long state, String name, int from) {

@@ -29,8 +29,9 @@ import java.util.stream.Stream;
  * </table>
  *
  * @param ports at which visitors reach the sites
+ * @param areSitePorts whether listeners of sites have these ports; otherwise the nodes' own do
  */
-public record NameParser(Routes routes, List<Integer> ports) {
+public record NameParser(Routes routes, List<Integer> ports, boolean areSitePorts) {
     private static final String OBJECTS = "/cache/";
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final Pattern ESCAPE = Pattern.compile("%[89A-F][0-9A-F]");
@@ -76,7 +77,41 @@ public record NameParser(Routes routes, List<Integer> ports) {
 
     /** Like {@link #parse}, for the start of names. It may end with {@code *} or {@code .*}. */
     public List<String> parsePrefix(String prefix) {
-        return parse(prefix.strip().replaceFirst("(\\.\\*|\\*\\*?)$", ""));
+        String start = prefix.strip().replaceFirst("(\\.\\*|\\*\\*?)$", "");
+        List<String> names = parse(start);
+        // A host alone stands for all its pages, also if no rule names it.
+        return HOST.matcher(start).matches() && routes.serves(start)
+                ? Stream.concat(parse(start + "/").stream(), names.stream()).distinct().toList()
+                : names;
+    }
+
+    /**
+     * Returns the pages that a request means by its own URL, which is taken literally. It may have
+     * been sent to another listener than visitors use.
+     *
+     * @throws IllegalArgumentException if no site has the host
+     */
+    public List<String> pagesOf(String authority, String target) {
+        if (!routes.serves(authority)) {
+            throw noSite(authority);
+        }
+        return Stream.of(authority, HostMap.normalized(authority))
+                .map(host -> "//" + host + target)
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns the prefixes of all pages of the site with a host. If that site or one of its hosts
+     * is not known, they cover all sites.
+     */
+    public List<String> allPagesOf(String authority) {
+        Site site = routes.sites().find(authority);
+        return site == null || site.hosts().stream().anyMatch(host -> host.startsWith("*"))
+                ? List.of(CacheKey.ALL_PAGES)
+                : Stream.concat(Stream.of(authority), site.hosts().stream())
+                        .map(host -> "//" + host + "/")
+                        .toList();
     }
 
     /** Returns the keys under which the object of a name may be stored, the most likely first. */
@@ -122,9 +157,10 @@ public record NameParser(Routes routes, List<Integer> ports) {
     /** Returns whether a host and port may be a node's own listener, which serves the objects. */
     private boolean mayBeNode(String authority) {
         String host = HostMap.normalized(authority);
-        return routes.sites().find(host) == null
-                || (!authority.equals(host)
-                        && ports.stream().noneMatch(port -> authority.equals(host + ":" + port)));
+        boolean isAtSitePort =
+                ports.stream()
+                        .anyMatch(port -> authority.equals(Authority.canonical(host + ":" + port)));
+        return !areSitePorts || !isAtSitePort || routes.sites().find(host) == null;
     }
 
     private List<String> ofPath(String path) {

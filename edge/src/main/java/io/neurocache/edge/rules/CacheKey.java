@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * displace the response for everyone else. A purge of the URL covers both, whatever the routes are.
  */
 public final class CacheKey {
+    /** As the prefix of a purge, it covers the pages of all hosts. It is not a page itself. */
+    public static final String ALL_PAGES = "//";
+
     private static final String SLASHES = "//";
 
     /** No request target contains a number sign. */
@@ -79,7 +82,7 @@ public final class CacheKey {
      * slashes.
      */
     public static boolean isPage(String text) {
-        return text.startsWith(SLASHES, schemeLength(text));
+        return text.startsWith(SLASHES, schemeLength(text)) && !text.equals(ALL_PAGES);
     }
 
     /** Returns the scheme of a page's key. */

@@ -52,16 +52,12 @@ final class ClusterCommands {
     }
 
     /**
-     * Submits a purge. Names of pages cover every key under which the routes store them.
+     * Submits a purge of any number of keys or prefixes. Names of pages cover every key under which
+     * the routes store them.
      *
      * @param done called with the outcome on the exchange's event loop, even if the client has
      *     disconnected
      */
-    void purge(Exchange exchange, Purge purge, Consumer<Outcome> done) {
-        purge(exchange, purge.target(), purge.names(), purge.isSoft(), done);
-    }
-
-    /** Submits a purge of any number of keys or prefixes. */
     void purge(
             Exchange exchange,
             Target target,
@@ -110,9 +106,9 @@ final class ClusterCommands {
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Done part when !rest.isEmpty() ->
-                                purge(rest, wasFound || part.isFound(), done);
+                                purge(rest, wasFound || part.isFound(), afterPart(done));
                         case Outcome.Pending part when !rest.isEmpty() ->
-                                purge(rest, wasFound || part.isFound(), done);
+                                purge(rest, wasFound || part.isFound(), afterPart(done));
                         case Outcome.Done(long index, boolean isFound) ->
                                 done.accept(new Outcome.Done(index, wasFound || isFound));
                         case Outcome.Pending(long index, boolean isFound, var nodes) ->
@@ -120,6 +116,15 @@ final class ClusterCommands {
                         case Outcome.Unknown _ -> done.accept(outcome);
                     }
                 });
+    }
+
+    /** Once a part is committed, no failure means that nothing was changed. */
+    private static Consumer<Outcome> afterPart(Consumer<Outcome> done) {
+        return outcome ->
+                done.accept(
+                        outcome instanceof Outcome.Unknown failed
+                                ? new Outcome.Unknown(Cluster.Reason.TIMEOUT, failed.message())
+                                : outcome);
     }
 
     /** Replaces all objects under a key by one on this edge. Calls back like {@link #purge}. */
@@ -135,7 +140,7 @@ final class ClusterCommands {
 
     /** Purges one key. Calls back like {@link #purge}. */
     void delete(Exchange exchange, String key, Consumer<Outcome> done) {
-        purge(exchange, Purge.key(key), ofKey(key, done));
+        purge(exchange, Target.KEYS, List.of(key), false, ofKey(key, done));
     }
 
     /** A key without an origin can only be an upload, so its writes wait for leases alone. */

@@ -2,10 +2,12 @@ package io.neurocache.edge.write;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheTag;
+import io.neurocache.edge.write.PurgeBody.Result.Accepted;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,14 +27,15 @@ public final class PurgeMethod {
     /** Marks a regular expression. Literal characters of this kind are percent-encoded in a URL. */
     private static final String PATTERN_MARKS = "\\^$|[]{}*";
 
+    private static final String XKEY_TAGS = "xkey-purge";
+    private static final String SOFT_TAGS = "xkey-softpurge";
+
     /** Fields with tags to purge, of plugins and modules for Varnish. */
     private static final List<String> TAG_FIELDS =
             Stream.concat(
                             CacheTag.ALL_FIELDS.stream(),
-                            Stream.of("X-Magento-Tags-Pattern", "xkey-purge"))
+                            Stream.of("X-Magento-Tags-Pattern", XKEY_TAGS))
                     .toList();
-
-    private static final String SOFT_TAGS = "xkey-softpurge";
 
     /** Fields that limit a purge to some URLs or types, unless they match anything. */
     private static final List<String> OTHER_TARGETS =
@@ -47,7 +50,13 @@ public final class PurgeMethod {
 
     /** Purges what a request names. The caller has checked that its sender is allowed to. */
     static void start(ObjectApi.Shared shared, Exchange exchange) {
-        Purge purge = purge(exchange.request());
+        Accepted purge;
+        try {
+            purge = purge(exchange.request(), shared.names().get());
+        } catch (IllegalArgumentException e) {
+            shared.responses().text(exchange, 400, "Nothing was purged: " + e.getMessage() + ".");
+            return;
+        }
         if (purge == null) {
             String text =
                     "Nothing was purged: use a URL, a prefix of URLs followed by \".*\", or tags.";
@@ -57,11 +66,16 @@ public final class PurgeMethod {
         Consumer<Cluster.Outcome.Done> confirmed =
                 _ -> shared.responses().text(exchange, 200, "Purged.");
         ClusterCommands commands = shared.commands();
-        commands.purge(exchange, purge, outcome -> commands.respond(exchange, outcome, confirmed));
+        commands.purge(
+                exchange,
+                purge.target(),
+                purge.names(),
+                purge.isSoft(),
+                outcome -> commands.respond(exchange, outcome, confirmed));
     }
 
     /** Returns the purge that a request describes; null if it describes no valid one. */
-    private static @Nullable Purge purge(RequestHead request) {
+    private static @Nullable Accepted purge(RequestHead request, NameParser names) {
         Fields fields = request.fields();
         for (String name : OTHER_TARGETS) {
             String value = fields.first(name);
@@ -69,7 +83,7 @@ public final class PurgeMethod {
                 return null;
             }
         }
-        String site = "//" + request.authority();
+
         List<String> lists =
                 Stream.concat(TAG_FIELDS.stream(), Stream.of(SOFT_TAGS))
                         .flatMap(name -> fields.all(name).stream())
@@ -78,23 +92,33 @@ public final class PurgeMethod {
             // Tags for both kinds of purge all get the stronger one.
             boolean isSoft = TAG_FIELDS.stream().noneMatch(fields::contains);
             return lists.contains(ANYTHING)
-                    ? new Purge(Purge.Target.PREFIX, List.of(site + "/"), isSoft)
-                    : ofTags(String.join(",", lists), CacheTag.of(fields).tags(), isSoft);
+                    ? new Accepted(
+                            Purge.Target.PREFIX, names.allPagesOf(request.authority()), isSoft)
+                    : ofTags(String.join(",", lists), literalTags(fields), isSoft);
         }
-        String page = site + request.target();
+        String page = request.target();
         boolean isPrefix = page.endsWith(ANYTHING);
         String name = isPrefix ? page.substring(0, page.length() - ANYTHING.length()) : page;
         Purge.Target target = isPrefix ? Purge.Target.PREFIX : Purge.Target.KEYS;
-        return isPattern(name) ? null : new Purge(target, List.of(name), false);
+        return isPattern(name)
+                ? null
+                : new Accepted(target, names.pagesOf(request.authority(), name), false);
+    }
+
+    /** Returns the tags that a response with the same fields would have. */
+    private static List<String> literalTags(Fields fields) {
+        Fields.Builder asResponse = fields.toBuilder();
+        Stream.of(XKEY_TAGS, SOFT_TAGS)
+                .flatMap(name -> fields.all(name).stream())
+                .forEach(line -> asResponse.add("xkey", line));
+        return CacheTag.of(asResponse.build()).tags();
     }
 
     /**
      * Returns the purge of a list of tags, or of the regular expression that applications make of
      * one for Varnish: {@code ((^|,)cat_1(,|$))|((^|,)cat_2(,|$))}.
-     *
-     * @param literal the tags that a response with the same fields would have
      */
-    private static @Nullable Purge ofTags(String text, List<String> literal, boolean isSoft) {
+    private static @Nullable Accepted ofTags(String text, List<String> literal, boolean isSoft) {
         String list =
                 text.replace("(^|,)", "")
                         .replace("(,|$)", "")
@@ -109,7 +133,7 @@ public final class PurgeMethod {
                         && tags.stream().noneMatch(tag -> tag.matches(".*[+?].*"));
         List<String> all = Stream.concat(tags.stream(), literal.stream()).distinct().toList();
         return isList && all.size() <= Purge.MAX_NAMES
-                ? new Purge(Purge.Target.TAGS, all, isSoft)
+                ? new Accepted(Purge.Target.TAGS, all, isSoft)
                 : null;
     }
 

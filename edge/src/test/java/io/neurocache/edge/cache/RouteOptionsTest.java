@@ -460,13 +460,16 @@ class RouteOptionsTest {
                 "Cache-Tags: node:2|cat_p_1; true",
                 "X-Cache-Tags: (^|,)(a\\-b|cat_p_1)(,|$); true",
                 "xkey-softpurge: x cat_p_1; true",
+                "xkey-purge: cat(3); true",
                 "X-Magento-Tags-Pattern: ((^|,)cat_p(,|$)); false",
             })
     void applicationsPurgeByTheTagsOfTheirPages(String field, boolean purges) throws Exception {
         FakeOrigin.Script script =
                 FakeOrigin.always(
-                        "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\n"
-                                + "X-Magento-Tags: cat_p_1,cat_p_2\r\nContent-Length: 0\r\n\r\n");
+                        "HTTP/1.1 200 OK\r\n"
+                                + "Cache-Control: max-age=60\r\n"
+                                + "X-Magento-Tags: cat_p_1,cat_p_2,cat(3)\r\n"
+                                + "Content-Length: 0\r\n\r\n");
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Rule plain = Rules.of(Glob.of("**"), List.of(origin.address()));
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(plain)))) {

@@ -15,6 +15,7 @@ import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -285,6 +286,54 @@ class SitesTest {
             rig.ask("GET", "shop.example", "/p", cookie);
             assertEquals(4, origin.requests().size());
             assertEquals(404, status(rig.ask("GET", "other.example", "/p")));
+        }
+    }
+
+    /** Plugins send their requests to the address of a node, or with one host of several. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "a.example.com; /; X-Magento-Tags-Pattern: .*; 200; a b",
+                "a.example.com:8080; /; X-Magento-Tags-Pattern: .*; 200; a b",
+                "localhost:8080; /; X-Magento-Tags-Pattern: .*; 200; a b c",
+                "a.example.com:8080; /p; Accept: */*; 200; a",
+                "b.example.com:8080; /.*; Accept: */*; 200; b",
+                "localhost:8080; /p; Accept: */*; 400; ''"
+            })
+    void aPurgeByMethodCoversWhatVisitorsGet(
+            String host, String target, String field, int status, String purged) throws Exception {
+        try (FakeOrigin origin = site("shop")) {
+            List<Rule> rules = List.of(route("", origin));
+            Site two = new Site(List.of("a.example.com", "b.example.com"), true, rules);
+            Site other = new Site(List.of("c.example.com"), true, rules);
+            HostMap<Site> sites =
+                    new HostMap<>(
+                            Map.of(
+                                    "a.example.com",
+                                    two,
+                                    "b.example.com",
+                                    two,
+                                    "c.example.com",
+                                    other));
+            try (VirtualEdge rig =
+                    VirtualEdge.start(folder, new Routes(sites, List.of(), List.of()))) {
+                List<String> names = List.of("a", "b", "c");
+                for (String name : names) {
+                    rig.ask("GET", name + ".example.com", "/p");
+                }
+                rig.send("PUT", "/cache/upload", "kept");
+
+                String token = "Authorization: Bearer " + EdgeRig.TOKEN;
+                assertEquals(status, status(rig.ask("PURGE", host, target, field, token)));
+
+                for (String name : names) {
+                    String response = rig.ask("GET", name + ".example.com", "/p");
+                    assertEquals(
+                            purged.contains(name), !response.contains("NeuroCache; hit"), name);
+                }
+                assertEquals("kept", rig.get("/cache/upload").body());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,7 @@ class NameParserTest {
         }
         List<Rule> general = byHost.isEmpty() ? List.of(ALL) : List.of();
         return new NameParser(
-                new Routes(new HostMap<>(byHost), general, List.of()), List.of(ports));
+                new Routes(new HostMap<>(byHost), general, List.of()), List.of(ports), true);
     }
 
     @ParameterizedTest
@@ -91,15 +92,31 @@ class NameParserTest {
     }
 
     @Test
+    void aUrlNamesAnObjectUnlessOnlyAListenerOfSitesCanServeIt() {
+        NameParser listeners = parser("example.com", 8443);
+        NameParser none = new NameParser(listeners.routes(), listeners.ports(), false);
+
+        assertFalse(listeners.parse("https://example.com:8443/cache/a").contains("a"));
+        assertTrue(listeners.parse("https://example.com/cache/a").contains("a"));
+        assertTrue(none.parse("https://example.com:8443/cache/a").contains("a"));
+        assertTrue(none.parsePrefix("https://example.com:8443/cache/img/").contains("img/"));
+    }
+
+    @Test
+    void aHostAloneIsThePrefixOfItsPages() {
+        assertTrue(parser("any").parsePrefix("example.com").contains("https://example.com/"));
+    }
+
+    @Test
     void rulesForOneHostAreASite() {
         Rule shop = ALL.when(Conditions.ofHost("shop.example.com"));
         Rule blog = ALL.when(Conditions.ofHost("blog.example.com"));
-        NameParser one = new NameParser(new Routes(List.of(shop)), List.of(443));
+        NameParser one = new NameParser(new Routes(List.of(shop)), List.of(443), true);
 
         assertEquals(List.of("https://shop.example.com/img/"), one.parsePrefix("/img/"));
         assertThrows(IllegalArgumentException.class, () -> one.parsePrefix("example.com/img/"));
         for (Rule other : List.of(blog, ALL)) {
-            NameParser two = new NameParser(new Routes(List.of(shop, other)), List.of(443));
+            NameParser two = new NameParser(new Routes(List.of(shop, other)), List.of(443), true);
             assertThrows(IllegalArgumentException.class, () -> two.parsePrefix("/img/"));
         }
     }
