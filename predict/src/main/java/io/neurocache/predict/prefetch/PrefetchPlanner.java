@@ -128,8 +128,8 @@ public final class PrefetchPlanner {
 
     /** Prefetches or touches those of a client's likely next keys that are worth it. */
     public void decide(Ranking ranking) {
-        int max = Math.min(ranking.size(), config.rule().maxCandidates());
-        for (int rank = 0; rank < max; rank++) {
+
+        for (int rank = 0; rank < ranking.size(); rank++) {
             consider(ranking.key(rank), ranking.probability(rank));
         }
     }

@@ -12,19 +12,17 @@ import io.neurocache.base.Check;
  *
  * @param floor minimum probability, 0 to 1
  * @param patience size that odds of 1 justify, in multiples of the mean; infinite to ignore sizes
- * @param maxCandidates maximum number of candidates considered per ranking, 1 or more
  */
-public record PrefetchRule(float floor, float patience, int maxCandidates) {
+public record PrefetchRule(float floor, float patience) {
     /** Adds hardly any bytes, for origins that charge by the byte. */
-    public static final PrefetchRule THRIFTY = new PrefetchRule(.19f, 4.5f, 24);
+    public static final PrefetchRule THRIFTY = new PrefetchRule(.19f, 4.5f);
 
     /** More hits, at the cost of some additional bytes and requests. */
-    public static final PrefetchRule NORMAL = new PrefetchRule(.12f, 8.5f, 24);
+    public static final PrefetchRule NORMAL = new PrefetchRule(.12f, 8.5f);
 
     public PrefetchRule {
         Check.argument(floor >= 0 && floor <= 1, "floor must be 0 to 1");
         Check.argument(patience > 0, "patience must be positive");
-        Check.argument(maxCandidates >= 1, "maxCandidates must be at least 1", maxCandidates);
     }
 
     /** Returns whether a candidate's probability justifies its size. */

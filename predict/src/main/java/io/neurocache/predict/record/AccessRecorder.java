@@ -98,10 +98,8 @@ public final class AccessRecorder implements AutoCloseable {
         try {
             write(access);
         } catch (IOException e) {
-            LOG.warn("cannot write access records, some are lost: {}", e.toString());
-            lost += unwritten + 1L;
-            toDrop = DROPPED_AFTER_FAILURE;
-            abandon();
+            lost++;
+            failed(e);
         }
     }
 
@@ -216,14 +214,18 @@ public final class AccessRecorder implements AutoCloseable {
         try {
             empty();
         } catch (IOException e) {
-            LOG.warn("cannot write access records, some are lost: {}", e.toString());
-            lost += unwritten;
-            toDrop = DROPPED_AFTER_FAILURE;
-            abandon();
+            failed(e);
         }
     }
 
-    /** Abandons a file after a write error. */
+    private void failed(IOException cause) {
+        LOG.warn("cannot write access records, some are lost: {}", cause.toString());
+        lost += unwritten;
+        toDrop = DROPPED_AFTER_FAILURE;
+        abandon();
+    }
+
+    /** Closes the file without what is buffered. */
     private void abandon() {
         buffer.clear();
         unwritten = 0;

@@ -8,15 +8,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PrefetchPlannerTest {
-    private static final PrefetchRule ANY = new PrefetchRule(.2f, Float.POSITIVE_INFINITY, 24);
+    private static final PrefetchRule ANY = new PrefetchRule(.2f, Float.POSITIVE_INFINITY);
 
     private final FakePrefetchCache cache = new FakePrefetchCache();
 
     @Test
     void smallObjectsNeedALowerProbabilityThanLargeOnes() {
         PrefetchPlanner prefetchPlanner =
-                new PrefetchPlanner(
-                        config(new PrefetchRule(.2f, 4, 24)), cache, cache::expectedBytes);
+                new PrefetchPlanner(config(new PrefetchRule(.2f, 4)), cache, cache::expectedBytes);
         prefetchPlanner.requested("seen", 1_000);
         cache.sizes.put("small", 900L);
         cache.sizes.put("large", 30_000L);
@@ -30,8 +29,7 @@ class PrefetchPlannerTest {
     @Test
     void nothingBelowTheFloorIsPrefetched() {
         PrefetchPlanner prefetchPlanner =
-                new PrefetchPlanner(
-                        config(new PrefetchRule(.2f, 4, 24)), cache, cache::expectedBytes);
+                new PrefetchPlanner(config(new PrefetchRule(.2f, 4)), cache, cache::expectedBytes);
         prefetchPlanner.requested("seen", 1_000);
         cache.sizes.put("tiny", 1L);
         prefetchPlanner.consider("tiny", .19f);

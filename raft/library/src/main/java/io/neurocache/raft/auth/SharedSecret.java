@@ -46,9 +46,6 @@ public final class SharedSecret {
     /** The size of a nonce in bytes. */
     public static final int NONCE_BYTES = 32;
 
-    /** The size of a proof in bytes. */
-    public static final int PROOF_BYTES = 32;
-
     /** The minimum length: a recorded handshake allows offline attacks on short secrets. */
     public static final int MIN_CHARACTERS = 32;
 
