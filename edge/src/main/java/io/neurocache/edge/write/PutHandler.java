@@ -235,8 +235,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                     shared.responses()
                             .unavailable(
                                     exchange,
-                                    "No other node could store a second copy. Nothing was changed:"
-                                            + " try again.");
+                                    "This node cannot reach its cluster for a second copy. Nothing"
+                                            + " was changed: try again.");
                 }
             }
         });

@@ -69,7 +69,7 @@ final class UploadCopies {
         /** No peer has space. */
         record Full() implements Result {}
 
-        /** No peer could be reached, or those that could have no space. */
+        /** No peer is known or could be reached, or those that could have no space. */
         record Unreachable() implements Result {}
     }
 
@@ -93,17 +93,19 @@ final class UploadCopies {
 
     private void copy(long deadlineNanos, Consumer<Result> done) {
         List<Peer> peers = shared.upstreams().rankedPeers(key);
-        if (peers.isEmpty()) {
-            done.accept(new Result.Alone());
+        // A node without a lease may not know its peers yet, and may have to empty its cache.
+        if (peers.isEmpty() && hasLease()) {
+            boolean isStaged = shared.stagedPuts().find(key, version) != null;
+            done.accept(isStaged ? new Result.Alone() : new Result.Unreachable());
             return;
         }
         copy(
                 peers,
-                true,
+                !peers.isEmpty(),
                 result -> {
                     if (result instanceof Result.Unreachable
                             && deadlineNanos - shared.clock().nanoTime() > 0
-                            && shared.cluster().isLeased(shared.cluster().appliedIndex())) {
+                            && (peers.isEmpty() || hasLease())) {
                         var _ =
                                 loop.schedule(
                                         () -> copy(deadlineNanos, done),
@@ -113,6 +115,10 @@ final class UploadCopies {
                         done.accept(result);
                     }
                 });
+    }
+
+    private boolean hasLease() {
+        return shared.cluster().isLeased(shared.cluster().appliedIndex());
     }
 
     private void copy(List<Peer> peers, boolean wereFull, Consumer<Result> done) {

@@ -103,6 +103,21 @@ class OrderedPutTest {
         assertEquals(404, status(get));
     }
 
+    /** It may be about to join a cluster, and then empties its cache. */
+    @Test
+    void anEdgeWithoutALeaseDoesNotTakeItselfForTheOnlyOne() throws Exception {
+        rig.send("PUT", PATH, "old");
+        rig.cluster().loseLease(0);
+        assertEquals(503, status(put("rejected")));
+
+        Call put = put("new");
+        rig.pass(Duration.ofSeconds(1));
+        assertFalse(put.isDone());
+        rig.cluster().regainLease();
+        assertEquals("old", rig.get(PATH).body());
+        assertEquals(204, status(put));
+    }
+
     @Test
     void anEdgeWithoutALeaseDoesNotSayThatAnObjectIsAbsent() throws Exception {
         rig.cluster().loseLease(0);
