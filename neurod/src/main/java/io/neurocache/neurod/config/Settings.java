@@ -87,15 +87,7 @@ public record Settings(
      * Returns why this node cannot use the content of origins.yaml; empty if it can. Nodes of a
      * cluster share private keys in the Raft log, where only a secret protects them.
      */
-    public String reject(Origins other) {
-        return reject(other, nodes, raftSecurity, objective);
-    }
-
-    static String reject(
-            Origins origins,
-            List<Nodes.Member> nodes,
-            SecurityFiles raftSecurity,
-            CacheObjective objective) {
+    public String reject(Origins origins) {
         if (origins.acme() != null && nodes.size() > 1 && raftSecurity.secret() == null) {
             return "acme in a cluster needs --raft-secret-file, with which the nodes encrypt the"
                     + " private keys that they share";

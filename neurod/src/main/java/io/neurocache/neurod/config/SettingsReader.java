@@ -65,50 +65,39 @@ final class SettingsReader {
         long slabBytes =
                 value(options.cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
         Eviction eviction = choice(options.cache.eviction, Eviction.LEARNED);
-        CacheObjective objective = objective(eviction);
-        PrefetchMode prefetchMode = choice(options.cache.prefetch, PrefetchMode.THRIFTY);
-        Optional<Settings.Training> training = training();
         SecurityFiles raftSecurity = raftSecurity();
-        String rejection = Settings.reject(origins, nodes.list(), raftSecurity, objective);
-        if (hasOrigins && !rejection.isEmpty()) {
-            configErrors.add(
-                    activeOrigins == null
-                            ? options.cache.origins.source()
-                            : activeOrigins.toString(),
-                    rejection);
-        }
-        HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
         HostPort listen = listen(nodes, id);
-        CertificateSource certificates = certificates(dataDirectory);
-        Limits limits = limits(nodes, slabBytes);
-        Duration drainDelay =
-                value(
-                        options.edge.drainDelay,
-                        Values.duration(Duration.ZERO, MAX_DRAIN_DELAY),
-                        listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY);
-        LogSettings log = log();
-        Optional<AccessLogSettings> accessLog = accessLog(dataDirectory, origins);
+        Settings settings =
+                new Settings(
+                        id,
+                        dataDirectory,
+                        slabBytes,
+                        eviction,
+                        objective(eviction),
+                        choice(options.cache.prefetch, PrefetchMode.THRIFTY),
+                        training(),
+                        raftListen(nodes, id, nodesFile, raftSecurity),
+                        raftSecurity,
+                        nodes.list(),
+                        nodes.timing(),
+                        listen,
+                        certificates(dataDirectory),
+                        limits(nodes, slabBytes),
+                        originsFile,
+                        origins,
+                        value(
+                                options.edge.drainDelay,
+                                Values.duration(Duration.ZERO, MAX_DRAIN_DELAY),
+                                listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY),
+                        log(),
+                        accessLog(dataDirectory, origins));
+        String rejection = settings.reject(origins);
+        if (hasOrigins && !rejection.isEmpty()) {
+            String source = options.cache.origins.source();
+            configErrors.add(Objects.toString(activeOrigins, source), rejection);
+        }
         configErrors.throwIfAny();
-        return new Settings(
-                id,
-                dataDirectory,
-                slabBytes,
-                eviction,
-                objective,
-                prefetchMode,
-                training,
-                raftListen,
-                raftSecurity,
-                nodes.list(),
-                nodes.timing(),
-                listen,
-                certificates,
-                limits,
-                originsFile,
-                origins,
-                drainDelay,
-                log,
-                accessLog);
+        return settings;
     }
 
     private CacheObjective objective(Eviction eviction) {

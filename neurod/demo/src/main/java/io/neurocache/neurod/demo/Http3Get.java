@@ -1,16 +1,25 @@
 package io.neurocache.neurod.demo;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
-import io.netty.handler.codec.http3.Http3HeadersFrame;
+import io.netty.handler.codec.http3.Http3FrameToHttpObjectCodec;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
@@ -43,6 +52,12 @@ public final class Http3Get {
 
     private static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
+    private static final int MAX_BODY_BYTES = 64 << 20;
+
+    /** A response: its status line and header fields, one per line, and its body. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Response(String head, byte[] body) {}
+
     private Http3Get() {}
 
     /** Fetches the URL in the first argument. */
@@ -52,7 +67,7 @@ public final class Http3Get {
             System.exit(2);
         }
         try {
-            Http3Response response = get(new URI(args[0]));
+            Response response = get(new URI(args[0]));
             System.err.print(response.head());
             System.out.write(response.body());
             System.out.flush();
@@ -71,7 +86,7 @@ public final class Http3Get {
      * @throws IllegalArgumentException if it is not an https URL with a loopback address and a port
      * @throws IOException if connecting takes more than three seconds or the response more than ten
      */
-    static Http3Response get(URI uri) throws IOException, InterruptedException {
+    static Response get(URI uri) throws IOException, InterruptedException {
         InetSocketAddress edge = loopback(uri);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
@@ -85,7 +100,7 @@ public final class Http3Get {
         }
     }
 
-    private static Http3Response get(URI uri, InetSocketAddress edge, EventLoopGroup group)
+    private static Response get(URI uri, InetSocketAddress edge, EventLoopGroup group)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Bootstrap datagrams =
                 new Bootstrap()
@@ -106,13 +121,52 @@ public final class Http3Get {
         }
     }
 
-    private static Http3Response get(URI uri, QuicChannel connection)
+    private static Response get(URI uri, QuicChannel connection)
             throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture<Http3Response> response = new CompletableFuture<>();
-        QuicStreamChannel stream =
-                await(Http3.newRequestStream(connection, new Http3Response.Reader(response)));
-        stream.writeAndFlush(request(uri)).addListener(QuicStreamChannel.SHUTDOWN_OUTPUT);
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        QuicStreamChannel stream = await(Http3.newRequestStream(connection, reader(response)));
+        var _ = stream.writeAndFlush(request(uri));
         return response.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private static ChannelHandler reader(CompletableFuture<Response> result) {
+        var receiver =
+                new SimpleChannelInboundHandler<FullHttpResponse>() {
+                    @Override
+                    protected void channelRead0(
+                            ChannelHandlerContext ctx, FullHttpResponse response) {
+                        StringBuilder head =
+                                new StringBuilder("HTTP/3 " + response.status().code() + "\n");
+                        response.headers()
+                                .forEach(field ->
+                                        head.append(
+                                                field.getKey() + ": " + field.getValue() + "\n"));
+                        result.complete(
+                                new Response(
+                                        head.toString(), ByteBufUtil.getBytes(response.content())));
+                    }
+
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                        result.completeExceptionally(cause);
+                    }
+
+                    @Override
+                    public void channelInactive(ChannelHandlerContext ctx) {
+                        result.completeExceptionally(
+                                new IOException("the stream was closed early"));
+                    }
+                };
+        return new ChannelInitializer<QuicStreamChannel>() {
+            @Override
+            protected void initChannel(QuicStreamChannel stream) {
+                stream.pipeline()
+                        .addLast(
+                                new Http3FrameToHttpObjectCodec(false),
+                                new HttpObjectAggregator(MAX_BODY_BYTES),
+                                receiver);
+            }
+        };
     }
 
     private static InetSocketAddress loopback(URI uri) throws IOException {
@@ -143,16 +197,10 @@ public final class Http3Get {
                 .build();
     }
 
-    private static Http3HeadersFrame request(URI uri) {
-        String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
-        String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
-        Http3HeadersFrame request = new DefaultHttp3HeadersFrame();
-        request.headers()
-                .method("GET")
-                .scheme("https")
-                .authority(uri.getHost() + ":" + uri.getPort())
-                .path(path + query)
-                .set("user-agent", "neurocache-http3-get");
+    private static FullHttpRequest request(URI uri) {
+        var request =
+                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, uri.toString());
+        request.headers().set("user-agent", "neurocache-http3-get");
         return request;
     }
 

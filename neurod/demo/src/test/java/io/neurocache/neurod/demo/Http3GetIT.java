@@ -85,7 +85,8 @@ final class Http3GetIT {
 
     @Test
     void fetchesHeaderAndBodyOverHttp3() throws Exception {
-        Http3Response response = Http3Get.get(URI.create("https://127.0.0.1:" + port + "/a?b=c"));
+        Http3Get.Response response =
+                Http3Get.get(URI.create("https://127.0.0.1:" + port + "/a?b=c"));
         assertTrue(response.head().startsWith("HTTP/3 200\n"), response.head());
         assertTrue(response.head().contains("cache-status: test; hit\n"), response.head());
         assertEquals("requested /a?b=c", new String(response.body(), UTF_8));
