@@ -561,12 +561,12 @@
   </build>
 
   <profiles>
-    <!-- The linters, which take most of the time of a compilation. -->
+    <!-- -Dlint adds the linters, which take most of the time of a compilation. CI always runs them. -->
     <profile>
       <id>lint</id>
       <activation>
         <property>
-          <name>!quick</name>
+          <name>lint</name>
         </property>
       </activation>
       <build>
@@ -601,7 +601,30 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dquick compiles without linters, for a first start and for one test after a change. -->
+    <profile>
+      <id>no-lint</id>
+      <activation>
+        <property>
+          <name>!lint</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- Only the linters need these. To the next build with -Dlint they are new files, so it compiles and
+                   checks the module again. -->
+              <excludes>
+                <exclude>**/package-info.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- -Dquick skips the formatter and the dashboard's tests, for a first start and for one test after a change. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -615,21 +638,6 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <!-- Only the linters need these. To the next ./mvnw verify they are new files, so it compiles and
-                   checks the module again. -->
-              <excludes>
-                <exclude>**/package-info.java</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- Tests that are chosen with -Dtest print to the console. -->
     <profile>
