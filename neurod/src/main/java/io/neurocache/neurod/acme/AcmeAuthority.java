@@ -3,16 +3,19 @@ package io.neurocache.neurod.acme;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.tls.AcmeCertificates;
-import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.neurod.config.Acme;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,8 +99,11 @@ final class AcmeAuthority implements AutoCloseable {
     private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
-        for (X509Certificate each : PemFiles.readAuthorities(file)) {
-            trusted.setCertificateEntry("ca-" + trusted.size(), each);
+        try (InputStream in = Files.newInputStream(file)) {
+            for (Certificate each :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                trusted.setCertificateEntry("ca-" + trusted.size(), each);
+            }
         }
         TrustManagerFactory managers =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
