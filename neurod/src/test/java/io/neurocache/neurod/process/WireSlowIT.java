@@ -131,6 +131,12 @@ class WireSlowIT {
     /** Waits until a node has events of this many nodes and returns its history. */
     private static List<String> awaitAll(NeurodCluster cluster, int node, int nodes)
             throws Exception {
+        // A node gets another's events only from its first poll on, and an idle one commits
+        // nothing.
+        for (int id = 1; id <= nodes; id++) {
+            awaitLine(cluster.node(node), "\"t\":\\d+,\"node\":" + id + ",");
+        }
+        cluster.node(node).put("/cache/committed", BODY);
         for (int id = 1; id <= nodes; id++) {
             awaitLine(cluster.node(node), "\"type\":\"commit\".*\"node\":" + id + ",");
         }
