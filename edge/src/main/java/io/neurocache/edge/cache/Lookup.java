@@ -161,6 +161,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             return;
         }
         count(verdict);
+        cache.scrubber.served(handle);
         boolean isCovered = mayServe || isRecentlyFilled(handle);
         HitDecision.LeaseRule leaseRule =
                 isCovered ? HitDecision.LeaseRule.SERVE : request.withoutLease();
@@ -240,7 +241,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             cache.counters.servedUnleased.increment();
         }
         store.served(handle);
-        cache.scrubber.served(handle);
+
         cache.compressor.submit(handle, head);
         long length = head.bodyLength(store.slab().bodyLength(handle));
         SelectedResponse response =

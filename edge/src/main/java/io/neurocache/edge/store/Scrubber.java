@@ -1,5 +1,7 @@
 package io.neurocache.edge.store;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.neurocache.edge.environment.Worker;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
@@ -8,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares stored objects with their checksums in the background, and removes damaged ones. It
@@ -26,8 +30,13 @@ public final class Scrubber implements AutoCloseable {
 
     static final long CHECKED_BYTES_PER_SECOND = 64L << 20;
 
-    /** Further objects are queued by their next hit. The walk has as many places of its own. */
-    private static final int MAX_WAITING = 1024;
+    /**
+     * For the keys that wait. Further ones are queued by their next hit. The walk has as much
+     * again.
+     */
+    private static final int MAX_WAITING_BYTES = 256 << 10;
+
+    private static final int KEY_OVERHEAD_BYTES = 160;
 
     private static final long STEP_BYTES = 1L << 20;
 
@@ -40,14 +49,18 @@ public final class Scrubber implements AutoCloseable {
     private final Slab slab;
     private final Worker worker;
 
-    // The ids of objects. One that is being checked stays first in the queue.
-    private final Queue<Integer> queue = new ConcurrentLinkedQueue<>();
-    private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
+    // Keys, as each validation gives an object a new id. One that is being checked stays first.
+    private final Queue<String> queue = new ConcurrentLinkedQueue<>();
+    private final Set<String> waiting = ConcurrentHashMap.newKeySet();
+    private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     // Confined to the worker. No reference is held between steps, so the object can be evicted.
-    private long checkedSequence;
+    private @Nullable Body checked;
     private int nextExtent;
+
+    /** Identifies a body, whatever its head. */
+    private record Body(long offset, long length, int checksum) {}
 
     /** Creates a scrubber that closes the worker. */
     Scrubber(ResponseStore store, Worker worker) {
@@ -63,14 +76,16 @@ public final class Scrubber implements AutoCloseable {
 
     /** Queues an object that is being served, if its check is due. */
     public void served(long handle) {
-        if (slab.needsVerification(handle) && waiting.size() < MAX_WAITING) {
-            add(slab.id(handle));
+        if (slab.needsVerification(handle) && waitingBytes.get() < MAX_WAITING_BYTES) {
+            add(handle);
         }
     }
 
-    private void add(Integer id) {
-        if (!waiting.contains(id) && waiting.add(id)) {
-            queue.add(id);
+    private void add(long handle) {
+        String key = new String(slab.key(handle), ISO_8859_1);
+        if (!waiting.contains(key) && waiting.add(key)) {
+            waitingBytes.addAndGet(KEY_OVERHEAD_BYTES + key.length());
+            queue.add(key);
             scheduleCheck(STEP_BYTES);
         }
     }
@@ -78,14 +93,14 @@ public final class Scrubber implements AutoCloseable {
     private void walk(int from) {
         long[] bytes = {0};
         int next = from;
-        while (next != 0 && bytes[0] < STEP_BYTES && waiting.size() < 2 * MAX_WAITING) {
+        while (next != 0 && bytes[0] < STEP_BYTES && waitingBytes.get() < 2 * MAX_WAITING_BYTES) {
             next =
                     slab.visit(
                             next,
                             1,
                             handle -> {
                                 bytes[0] += Math.max(MIN_OBJECT_BYTES, slab.bodyLength(handle));
-                                add(slab.id(handle));
+                                add(handle);
                             });
         }
         int position = Math.max(1, next);
@@ -120,28 +135,40 @@ public final class Scrubber implements AutoCloseable {
     }
 
     /** Checks the next extent of the first object in the queue. Returns the number of its bytes. */
-    private int checkExtent(int id) {
-        long handle = slab.acquireById(id);
+    private int checkExtent(String key) {
+        long handle = slab.acquire(key.getBytes(ISO_8859_1));
         if (handle == Slab.NONE) {
-            waiting.remove(queue.remove());
+            removeFirst();
             return 0;
         }
         try {
-            int extent = slab.sequence(handle) == checkedSequence ? nextExtent : 0;
+            Body body =
+                    new Body(
+                            slab.extentOffset(handle, 0),
+                            slab.bodyLength(handle),
+                            slab.checksum(handle));
+            int extent = body.equals(checked) ? nextExtent : 0;
             if (!store.verifyExtent(handle, extent)) {
-                waiting.remove(queue.remove());
+                removeFirst();
                 return 0;
             }
-            checkedSequence = slab.sequence(handle);
+            checked = body;
             nextExtent = (extent + 1) % slab.extentCount(handle);
             if (nextExtent == 0) {
                 slab.markVerified(handle);
-                waiting.remove(queue.remove());
+                removeFirst();
             }
             return slab.extentLength(handle, extent);
         } finally {
             slab.release(handle);
         }
+    }
+
+    private void removeFirst() {
+        String key = queue.remove();
+        waiting.remove(key);
+        waitingBytes.addAndGet(-KEY_OVERHEAD_BYTES - key.length());
+        checked = null;
     }
 
     @Override

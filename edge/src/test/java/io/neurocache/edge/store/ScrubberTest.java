@@ -121,6 +121,21 @@ class ScrubberTest {
     }
 
     @Test
+    void aCheckContinuesWhileValidationsReplaceTheHead() throws IOException {
+        put("film", LARGE);
+        pass(SlabConfig.DEFAULT_VERIFY_INTERVAL.plusSeconds(2));
+        damageEnd("film");
+
+        for (int i = 0; i < 100 && isStored("film"); i++) {
+            with("film", scrubber::served);
+            with("film", handle -> slab.release(slab.replaceMeta(handle, new byte[1])));
+            pass(Duration.ofMillis(20));
+        }
+
+        assertFalse(isStored("film"));
+    }
+
+    @Test
     void aSmallObjectThatWasTornBeforeTheStartIsNotFound() throws IOException {
         put("torn", 300_000);
         damageEnd("torn");
