@@ -169,7 +169,7 @@ public final class CacheKey {
 
     /** Returns the keys that the name in a purge covers. */
     public static List<String> keysCoveredBy(String purged) {
-        return purged.startsWith(SLASHES)
+        return purged.startsWith(SLASHES) && isPage(purged)
                 ? List.of(HTTPS + purged, HTTP + purged)
                 : List.of(purged);
     }

@@ -6,6 +6,7 @@ import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.write.PurgeBody.Result.Accepted;
 import java.util.List;
@@ -37,9 +38,17 @@ public final class PurgeMethod {
                             Stream.of("X-Magento-Tags-Pattern", XKEY_TAGS))
                     .toList();
 
-    /** Fields that limit a purge to some URLs or types, unless they match anything. */
+    /**
+     * Fields with a pattern that takes the place of the URL. Only one for anything is supported.
+     */
     private static final List<String> OTHER_TARGETS =
-            List.of("X-Ban-Url", "X-Ban-Host", "X-Url", "X-Host", "X-Content-Type");
+            List.of(
+                    "X-Ban-Url",
+                    "X-Ban-Host",
+                    "X-Url",
+                    "X-Host",
+                    "X-Content-Type",
+                    "X-Purge-Regex");
 
     private PurgeMethod() {}
 
@@ -96,9 +105,19 @@ public final class PurgeMethod {
                             Purge.Target.PREFIX, names.allPagesOf(request.authority()), isSoft)
                     : ofTags(String.join(",", lists), literalTags(fields), isSoft);
         }
-        String page = request.target();
-        boolean isPrefix = page.endsWith(ANYTHING);
-        String name = isPrefix ? page.substring(0, page.length() - ANYTHING.length()) : page;
+        if (OTHER_TARGETS.stream().anyMatch(fields::contains)) {
+            boolean isOfAnyHost = fields.contains("X-Host") || fields.contains("X-Ban-Host");
+            return new Accepted(
+                    Purge.Target.PREFIX,
+                    isOfAnyHost
+                            ? List.of(CacheKey.ALL_PAGES)
+                            : names.allPagesOf(request.authority()),
+                    false);
+        }
+        String name = request.target().replaceFirst("\\.[*+]$", "");
+        boolean isPrefix =
+                !name.equals(request.target())
+                        || "regex".equalsIgnoreCase(fields.first("X-Purge-Method"));
         Purge.Target target = isPrefix ? Purge.Target.PREFIX : Purge.Target.KEYS;
         return isPattern(name)
                 ? null

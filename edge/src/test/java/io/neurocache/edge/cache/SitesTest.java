@@ -299,6 +299,12 @@ class SitesTest {
                 "localhost:8080; /; X-Magento-Tags-Pattern: .*; 200; a b c",
                 "a.example.com:8080; /p; Accept: */*; 200; a",
                 "b.example.com:8080; /.*; Accept: */*; 200; b",
+                "a.example.com; /; X-Url: .*; 200; a b",
+                "a.example.com; /; X-Host: .*; 200; a b c",
+                "a.example.com; /; X-Purge-Regex: /p|/q; 501; ''",
+                "a.example.com; /; X-Purge-Method: regex; 200; a",
+                "a.example.com; /; X-Purge-Method: default; 200; ''",
+                "a.example.com; /.+; Accept: */*; 200; a",
                 "localhost:8080; /p; Accept: */*; 400; ''"
             })
     void aPurgeByMethodCoversWhatVisitorsGet(

@@ -207,6 +207,16 @@ class PurgeHandlerTest {
     }
 
     @Test
+    void theKeyThatLooksLikeAllPagesIsAKeyLikeAnyOther() throws Exception {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))) {
+            assertEquals(201, rig.send("PUT", "/cache///", "x").statusCode());
+            assertEquals(204, rig.send("DELETE", "/cache///", "").statusCode());
+            assertEquals(404, rig.get("/cache///").statusCode());
+        }
+    }
+
+    @Test
     void noOriginCanConfirmAPurge() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
