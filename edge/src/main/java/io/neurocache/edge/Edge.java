@@ -302,17 +302,14 @@ public final class Edge extends EdgeCore {
         return sockets.origins().stats(address);
     }
 
-    /** Returns the counters of the connections to origins. */
     public PoolCounters originCounters() {
         return sockets.origins().counters();
     }
 
-    /** Returns the counters of the connections to peers. */
     public PoolCounters peerCounters() {
         return sockets.peers().counters();
     }
 
-    /** Returns the counters of the HTTP servers. */
     public ServerCounters serverCounters() {
         return server().counters();
     }

@@ -53,8 +53,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * An edge without its sockets: the slab, the cache, the handlers of requests and the background
  * work. {@link Edge} adds the servers and clients. A simulation passes its own {@link Outside}.
- *
- * <p>Safe from any thread.
  */
 public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final EdgeEnvironment environment;
@@ -278,7 +276,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return upstreams.peerCount();
     }
 
-    /** Returns the counters of the cache. */
     public EdgeCounters counters() {
         return counters;
     }
@@ -308,7 +305,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules.rememberPorts(ports);
     }
 
-    /** Returns the active routes. */
     public Routes routes() {
         return routes.get();
     }
@@ -318,7 +314,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return traffic;
     }
 
-    /** Returns the number of fills in progress. */
     public int activeFills() {
         return cache.runningFills();
     }

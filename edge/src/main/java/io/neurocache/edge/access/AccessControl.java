@@ -125,12 +125,10 @@ public final class AccessControl {
         return hosts;
     }
 
-    /** Returns the accepted tokens. */
     public AccessTokens tokens() {
         return tokens;
     }
 
-    /** Returns the browser sessions. */
     public BrowserSessions sessions() {
         return browserSessions;
     }

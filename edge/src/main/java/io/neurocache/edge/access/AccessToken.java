@@ -15,7 +15,6 @@ public final class AccessToken {
     /** The minimum length: 128 bits in base64url. */
     public static final int MIN_CHARS = 22;
 
-    /** The maximum length. */
     public static final int MAX_CHARS = 512;
 
     private final byte[] secret;

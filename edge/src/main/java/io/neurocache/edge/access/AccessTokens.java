@@ -25,8 +25,6 @@ public final class AccessTokens {
 
     /**
      * What a token allows. Each scope includes those before it.
-     *
-     * <p>Immutable; safe from any thread.
      */
     public enum Scope {
         /** Metrics, events, the dashboard and everything else that only reads. */

@@ -49,7 +49,6 @@ public final class BrowserSessions {
     /** By id, the oldest first. Guarded by this. */
     private final SequencedMap<String, Session> sessions = new LinkedHashMap<>();
 
-    /** Creates an empty set of sessions. */
     public BrowserSessions(InstantSource clock) {
         this.clock = clock;
         this.cookie = SessionCookie.PREFIX + random(NAME_BYTES);

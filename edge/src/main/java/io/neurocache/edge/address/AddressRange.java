@@ -41,7 +41,6 @@ public record AddressRange(InetAddress first, int bits) {
         return new AddressRange(first, Integer.parseInt(bits));
     }
 
-    /** Returns whether the range contains an address. */
     public boolean contains(InetAddress address) {
         byte[] mine = first.getAddress();
         byte[] other = address.getAddress();

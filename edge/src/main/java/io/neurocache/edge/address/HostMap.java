@@ -73,7 +73,6 @@ public final class HostMap<T> {
 
     /** Converts a value, and may fail. */
     public interface Converter<T, R, E extends Exception> {
-        /** Returns the converted value. */
         R convert(T value) throws E;
     }
 

@@ -91,7 +91,6 @@ public record HostPort(String host, int port) {
         return new InetSocketAddress(host, port);
     }
 
-    /** Returns the same host with another port. */
     public HostPort withPort(int other) {
         return new HostPort(host, other);
     }

@@ -240,7 +240,6 @@ public final class Cache {
         return fills.lastNumber();
     }
 
-    /** Returns the number of fills in progress. */
     public int runningFills() {
         return fills.running();
     }

@@ -16,7 +16,7 @@ import io.neurocache.edge.rules.ResponseTimes;
 import io.neurocache.edge.rules.Storability;
 import org.jspecify.annotations.Nullable;
 
-/** Records what origins sent for each key, for {@code explain}. Safe from any event loop. */
+/** Records what origins sent for each key, for {@code explain}. */
 final class OriginRecorder {
     private final RequestHistory history;
     private final EdgeClock clock;

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the stored objects. Safe from any thread. */
+/** Reads the stored objects. */
 public final class StoredObjectInspector implements CacheInspector {
     /** An object is prefetched again in the last tenth of its lifetime. */
     private static final int LAST_PART = 10;

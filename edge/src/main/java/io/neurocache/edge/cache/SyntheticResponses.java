@@ -110,12 +110,10 @@ public final class SyntheticResponses {
         text(exchange, 503, sentence, Fields.of("Retry-After", "1"));
     }
 
-    /** Sends JSON. */
     public void json(Exchange exchange, int status, String json) {
         json(exchange, status, json, Fields.EMPTY);
     }
 
-    /** Sends JSON with additional fields. */
     public void json(Exchange exchange, int status, String json, Fields more) {
         send(exchange, status, "application/json", json, more);
     }

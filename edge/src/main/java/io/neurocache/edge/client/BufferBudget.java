@@ -24,7 +24,6 @@ public final class BufferBudget {
         return false;
     }
 
-    /** Releases reserved space. */
     public void release(long bytes) {
         Check.invariant(used.addAndGet(-bytes) >= 0, "more bytes released than reserved");
     }

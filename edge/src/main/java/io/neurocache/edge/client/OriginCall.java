@@ -19,7 +19,6 @@ public interface OriginCall {
      */
     void pause();
 
-    /** Resumes reading the response. */
     void resume();
 
     /**
@@ -33,7 +32,6 @@ public interface OriginCall {
     /** Sends part of the request body; takes ownership. Accepted even when not writable. */
     void sendBody(ByteBuf data);
 
-    /** Ends the request body. */
     void endBody(Fields trailers);
 
     /** Returns whether more of the request body should be sent now. */

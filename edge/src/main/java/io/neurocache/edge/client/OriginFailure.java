@@ -33,7 +33,6 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         return call.lookingAt() ? message.substring(call.end()).toLowerCase(Locale.ROOT) : message;
     }
 
-    /** The category of a failure. */
     public enum Kind {
         /** No connection: rejected, unreachable, host not resolved, TLS failed, or timed out. */
         UNREACHABLE,

@@ -19,7 +19,6 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
         authorities = List.copyOf(authorities);
     }
 
-    /** Returns the default options. */
     public static OriginOptions defaults() {
         return new OriginOptions(
                 Pooling.defaults(), Limits.defaults(), Health.defaults(), List.of());

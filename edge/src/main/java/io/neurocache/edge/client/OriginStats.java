@@ -135,7 +135,6 @@ public final class OriginStats {
         ofProbes.compareAndSet(null, new Outage(System.currentTimeMillis(), reason));
     }
 
-    /** Returns the number of calls with a result. */
     public long calls(Result result) {
         return adder(result).sum();
     }
@@ -163,7 +162,6 @@ public final class OriginStats {
         return latencies.copy();
     }
 
-    /** Returns the current outage, or null. */
     public @Nullable Outage outage() {
         Outage outage = ofCalls.get();
         return outage == null ? ofProbes.get() : outage;

@@ -11,7 +11,6 @@ import java.time.Duration;
  * @param backOff the back-off after a peer failed
  */
 public record PeerOptions(Limits limits, Times times, BackOff backOff) {
-    /** Returns the default options. */
     public static PeerOptions defaults() {
         return new PeerOptions(Limits.defaults(), Times.defaults(), BackOff.defaults());
     }

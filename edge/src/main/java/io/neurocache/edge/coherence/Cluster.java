@@ -50,7 +50,6 @@ public interface Cluster {
      */
     long lastPurgeIndex();
 
-    /** Returns the purges that are active here. */
     ActivePurges activePurges();
 
     /**

@@ -21,7 +21,6 @@ public interface LocalCache {
     /** Records that the log is applied up to an index, before objects are stored as of it. */
     void applied(long index);
 
-    /** Returns the number of stored objects. */
     long objectCount();
 
     /** Removes all objects as of before an index, in place of the purges up to there. */

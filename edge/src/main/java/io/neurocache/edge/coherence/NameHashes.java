@@ -16,7 +16,6 @@ public final class NameHashes {
 
     private NameHashes() {}
 
-    /** Returns the hash of a tag. */
     public static long tag(String tag) {
         return mixed(fnv(OFFSET, tag, 0));
     }

@@ -51,7 +51,6 @@ public record AccessRules(
         /** The maximum number of requests per period. */
         public static final int MAX_REQUESTS = 1_000_000;
 
-        /** The maximum period. */
         public static final Duration MAX_PERIOD = Duration.ofDays(1);
 
         public RateLimit {

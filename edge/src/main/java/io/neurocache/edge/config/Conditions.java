@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * <p>Immutable.
  */
 public final class Conditions {
-    /** No conditions. */
     public static final Conditions NONE = new Conditions("", List.of());
 
     private final String host;
@@ -82,7 +81,6 @@ public final class Conditions {
         return host;
     }
 
-    /** Returns whether the set is empty. */
     public boolean isEmpty() {
         return host.isEmpty() && list.isEmpty();
     }

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * @param added the lines that replace them
  */
 public record FieldChanges(List<String> names, Fields added) {
-    /** No changes. */
     public static final FieldChanges NONE = new FieldChanges(List.of(), Fields.EMPTY);
 
     /** Fields that frame the message or select the response. */

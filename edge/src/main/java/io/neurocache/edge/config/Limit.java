@@ -108,7 +108,6 @@ public enum Limit {
             "Event loops; 0 for one per processor. More than that only adds context"
                     + " switches.");
 
-    /** The unit of a limit. */
     public enum Unit {
         BYTES,
         BYTES_PER_SECOND,
@@ -171,7 +170,6 @@ public enum Limit {
         return description;
     }
 
-    /** Returns whether the value is in the accepted range. */
     public boolean accepts(long value) {
         return value >= min && value <= max;
     }

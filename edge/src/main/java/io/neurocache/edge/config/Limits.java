@@ -11,7 +11,6 @@ import java.util.Objects;
  * @param values in the units of their limits; missing ones get their default
  */
 public record Limits(Map<Limit, Long> values) {
-    /** Every limit at its default. */
     public static final Limits DEFAULTS = new Limits(Map.of());
 
     public Limits {

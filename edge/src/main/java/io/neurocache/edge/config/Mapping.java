@@ -27,7 +27,6 @@ public interface Mapping {
     /** Parses a value of any scalar type, or a list of such values. */
     <T> List<T> scalars(String key, Function<String, T> parser);
 
-    /** Returns whether a value is a mapping. */
     boolean isMapping(String key);
 
     /**
@@ -37,10 +36,8 @@ public interface Mapping {
      */
     @Nullable Mapping mapping(String key, Collection<String> known);
 
-    /** Adds an error at a key. */
     void addAtKey(String key, String message);
 
-    /** Adds an error at a value. */
     void addAtValue(String key, String message);
 
     /** Returns a list of values, or an empty one and an error if it is too long. */

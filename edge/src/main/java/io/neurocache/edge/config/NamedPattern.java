@@ -29,11 +29,8 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
         implements Conditions.Condition {
     /** What has the name. In lower case, this is the key in origins.yaml. */
     public enum Place {
-        /** A header field. */
         HEADER,
-        /** A cookie. */
         COOKIE,
-        /** A parameter of the query. */
         QUERY
     }
 

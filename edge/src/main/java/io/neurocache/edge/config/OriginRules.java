@@ -24,7 +24,6 @@ public record OriginRules(
         @Nullable S3Access s3,
         Http2 http2,
         OriginCost cost) {
-    /** The maximum weight of an origin. */
     public static final int MAX_WEIGHT = 1000;
 
     /** How long clients may wait by default. Enough for the usual long polls. */

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of its value, which is immutable
  */
 public final class RouteKey<T> {
-    /** The maximum number of origins of a route. */
     public static final int MAX_ORIGINS = 32;
 
     private static final List<RouteKey<?>> KEYS = new ArrayList<>();
@@ -302,7 +301,6 @@ public final class RouteKey<T> {
         KEYS.add(this);
     }
 
-    /** Returns all keys. */
     public static List<RouteKey<?>> all() {
         return Collections.unmodifiableList(KEYS);
     }

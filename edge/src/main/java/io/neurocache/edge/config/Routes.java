@@ -156,7 +156,6 @@ public final class Routes {
         return new Listed(hosts, rule, rules.routeOf(rule));
     }
 
-    /** Returns the sites by host. */
     public HostMap<Site> sites() {
         return sites;
     }

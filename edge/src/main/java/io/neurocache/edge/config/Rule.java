@@ -108,7 +108,6 @@ public final class Rule {
         return List.copyOf(values.keySet());
     }
 
-    /** Returns whether it sets a key. */
     public boolean has(RouteKey<?> key) {
         return values.containsKey(key);
     }

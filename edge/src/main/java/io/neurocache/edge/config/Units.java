@@ -68,7 +68,6 @@ public final class Units {
         return product(text, text.length(), 1);
     }
 
-    /** Parses {@code on} or {@code off}. */
     public static boolean parseOnOrOff(String text) {
         return switch (text) {
             case "on" -> true;

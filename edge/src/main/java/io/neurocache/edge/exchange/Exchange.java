@@ -31,7 +31,6 @@ public interface Exchange {
     /** The client of the request, also if a trusted proxy or a peer has passed it on. */
     Visitor visitor();
 
-    /** The HTTP version of the request. */
     HttpVersion protocol();
 
     /** Whether the connection is encrypted. */
@@ -80,7 +79,6 @@ public interface Exchange {
     /** Pauses the delivery of the request body until {@link #resumeBody}. */
     void pauseBody();
 
-    /** Resumes the delivery of the request body. */
     void resumeBody();
 
     /**
@@ -199,7 +197,6 @@ public interface Exchange {
         void closed(boolean complete);
     }
 
-    /** Receives the body of a request. */
     interface BodyReceiver {
         /** More bytes of the body; ownership passes. */
         void data(ByteBuf data);

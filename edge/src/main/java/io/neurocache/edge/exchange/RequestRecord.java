@@ -14,10 +14,8 @@ public interface RequestRecord {
     /** Returns the request. If it violates HTTP, its method and target may be empty. */
     RequestHead request();
 
-    /** Returns the HTTP version of the request. */
     HttpVersion protocol();
 
-    /** Returns the client of the request. */
     Visitor visitor();
 
     /** Returns the status, or 0 if the client left before there was one. */

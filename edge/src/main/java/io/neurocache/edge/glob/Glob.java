@@ -110,7 +110,6 @@ public final class Glob {
         return compile(pattern, pattern, GlobElement::parseText, Spelling.NAME);
     }
 
-    /** Returns the source text of the pattern. */
     public String pattern() {
         return pattern;
     }
@@ -135,7 +134,6 @@ public final class Glob {
         return matchesLoosely(text, 0, text.length());
     }
 
-    /** Returns the same for a part of a text. */
     public boolean matchesLoosely(String text, int start, int end) {
         GlobAutomaton built = loose;
         if (built == null) {

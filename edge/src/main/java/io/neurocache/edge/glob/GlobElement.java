@@ -10,7 +10,6 @@ import java.util.List;
  */
 sealed interface GlobElement {
 
-    /** Returns whether the element consumes this character. */
     boolean accepts(int character);
 
     /** One character. */

@@ -8,7 +8,6 @@ import java.security.MessageDigest;
 public final class BodyDigest {
     private final MessageDigest hash = Sha256.newDigest();
 
-    /** Creates the digest of an empty body. */
     public BodyDigest() {}
 
     /** Adds the remaining bytes of these buffers, which are read to their limits. */

@@ -36,7 +36,6 @@ final class FieldNames {
                         .toList());
     }
 
-    /** Returns whether the set has a name. */
     boolean contains(String name) {
         return contains(name, 0, name.length());
     }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fields {
 
-    /** No field lines. */
     public static final Fields EMPTY = new Fields(new String[0], 0);
 
     /** The size of a line beyond its name and value: colon, space and CR LF. */
@@ -39,7 +38,6 @@ public final class Fields {
         return new Fields(namesAndValues.clone(), namesAndValues.length / 2);
     }
 
-    /** Creates an empty builder. */
     public static Builder builder() {
         return builder(16);
     }
@@ -55,7 +53,6 @@ public final class Fields {
         return new Builder(Arrays.copyOf(lines, room), count);
     }
 
-    /** Returns the number of lines. */
     public int count() {
         return count;
     }
@@ -182,7 +179,6 @@ public final class Fields {
             this.count = count;
         }
 
-        /** Appends a line. */
         public Builder add(String name, String value) {
             if (2 * count == lines.length) {
                 lines = Arrays.copyOf(lines, Math.max(16, 2 * lines.length));

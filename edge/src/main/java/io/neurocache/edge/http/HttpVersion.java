@@ -2,13 +2,10 @@ package io.neurocache.edge.http;
 
 /** The HTTP version of a message. */
 public enum HttpVersion {
-    /** HTTP/1.0. */
     HTTP_1_0("1.0"),
-    /** HTTP/1.1. */
     HTTP_1_1("1.1"),
     /** HTTP/2, over TLS or with prior knowledge. */
     HTTP_2("2"),
-    /** HTTP/3. */
     HTTP_3("3");
 
     private final String number;

@@ -43,7 +43,6 @@ public final class RequestCheck {
      */
     public record Limits(int maxTargetChars, int maxFieldsBytes) {}
 
-    /** The result of the check. */
     public sealed interface Result {}
 
     /**
@@ -67,7 +66,6 @@ public final class RequestCheck {
     /** The length is unknown; the framing marks the end of the content. */
     public static final long UNTIL_END = -1;
 
-    /** Checks a request. */
     public static Result check(Received received, Limits limits) {
         Rejected tooLarge = size(received, limits);
         if (tooLarge != null) {

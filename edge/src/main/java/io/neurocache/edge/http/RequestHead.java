@@ -17,7 +17,6 @@ public record RequestHead(
         String method, String scheme, String authority, String target, Fields fields) {
     private static final String GRPC = "application/grpc";
 
-    /** Returns a copy with other field lines. */
     public RequestHead withFields(Fields otherFields) {
         return new RequestHead(method, scheme, authority, target, otherFields);
     }

@@ -10,7 +10,6 @@ public final class ResponseCheck {
 
     private ResponseCheck() {}
 
-    /** The result of the check. */
     public sealed interface Result {}
 
     /**

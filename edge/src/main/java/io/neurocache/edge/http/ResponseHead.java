@@ -15,7 +15,6 @@ public record ResponseHead(int status, Fields fields) {
         }
     }
 
-    /** Returns a copy with other field lines. */
     public ResponseHead withFields(Fields otherFields) {
         return new ResponseHead(status, otherFields);
     }

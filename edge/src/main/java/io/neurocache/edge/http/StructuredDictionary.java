@@ -28,7 +28,6 @@ public final class StructuredDictionary {
     /** A string without its quotes. */
     public record StringItem(String value) implements Item {}
 
-    /** A token. */
     public record TokenItem(String value) implements Item {}
 
     /** A byte sequence in Base64 as received, without its colons. */

@@ -16,7 +16,6 @@ public record UploadStep(Kind kind, long version, long index) {
     /** The largest integer of Structured Fields. */
     public static final long MAX_VERSION = 999_999_999_999_999L;
 
-    /** The steps. */
     public enum Kind {
         /** Send the current version. The requester has applied the rules of the route. */
         READ,

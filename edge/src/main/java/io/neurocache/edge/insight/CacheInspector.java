@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A read-only view of the stored objects: nothing is counted, fetched or validated.
  *
  * <p>An object is named by its key under /cache/, or as {@code https://host/path?query} if it
- * belongs to a site. If it has variants, the name means the one for a request without fields. Safe
- * from any thread.
+ * belongs to a site. If it has variants, the name means the one for a request without fields.
  */
 public interface CacheInspector {
     /** Returns whether an object is stored and fresh. */
@@ -42,7 +41,6 @@ public interface CacheInspector {
      * @param pinnedBytes the size of those for which clients are charged
      */
     record InUse(int fills, int unattended, int waiting, int objects, long pinnedBytes) {
-        /** Nothing. */
         public static final InUse NOTHING = new InUse(0, 0, 0, 0, 0);
     }
 

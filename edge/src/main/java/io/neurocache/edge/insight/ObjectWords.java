@@ -2,7 +2,6 @@ package io.neurocache.edge.insight;
 
 /** Off-heap words for the policy's state, which each object has for as long as it is cached. */
 public interface ObjectWords {
-    /** The number of words per object. */
     int PER_OBJECT = 2;
 
     /** Returns word {@code n} of an object. Plain memory access. */

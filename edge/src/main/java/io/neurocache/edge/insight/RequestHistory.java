@@ -39,7 +39,6 @@ public final class RequestHistory {
 
     private volatile String lastPage = "";
 
-    /** Creates an empty history. */
     public RequestHistory() {
         Arrays.setAll(buckets, _ -> new Bucket());
     }

@@ -103,7 +103,6 @@ public final class CatalogReporter implements AutoCloseable {
         wake();
     }
 
-    /** Starts to report. */
     public void start() {
         worker.execute(this::run);
     }

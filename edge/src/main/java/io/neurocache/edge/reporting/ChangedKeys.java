@@ -66,7 +66,6 @@ final class ChangedKeys {
         chars.addAndGet(-key.length());
     }
 
-    /** Returns the number of keys. */
     long size() {
         return count.get();
     }

@@ -100,7 +100,6 @@ final class ReportableObjects {
                 });
     }
 
-    /** Receives objects. */
     interface Visitor {
         /**
          * Receives an object.
@@ -144,7 +143,6 @@ final class ReportableObjects {
         return slab.buffer(slab.extentOffset(handle, i), slab.extentLength(handle, i));
     }
 
-    /** Releases a reference. */
     void release(long handle) {
         slab.release(handle);
     }

@@ -41,7 +41,6 @@ public final class ByteRanges {
      * @param last offset of the last byte, inclusive
      */
     public record Single(long first, long last) implements Selection {
-        /** Returns the number of bytes. */
         public long length() {
             return last - first + 1;
         }

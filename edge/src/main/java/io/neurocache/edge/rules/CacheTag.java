@@ -20,7 +20,6 @@ public final class CacheTag {
     /** The maximum number of tags per response. */
     public static final int MAX_TAGS = 16_000;
 
-    /** The maximum length of a tag. */
     public static final int MAX_TAG_CHARS = 256;
 
     /** Fields of applications, with tags that contain neither commas nor spaces. */

@@ -32,7 +32,6 @@ public enum ContentCoding {
         return token;
     }
 
-    /** Returns the coding with a code, or null. */
     public static @Nullable ContentCoding ofCode(int code) {
         for (ContentCoding each : ALL) {
             if (each.code == code) {

@@ -27,7 +27,6 @@ public record VariantSet(List<Variant> variants) {
     /** The maximum number of variants under one key. */
     public static final int MAX_VARIANTS = 32;
 
-    /** The empty set. */
     public static final VariantSet EMPTY = new VariantSet(List.of());
 
     /** Matches the identity of any route in a lookup. */
@@ -101,13 +100,11 @@ public record VariantSet(List<Variant> variants) {
         return new Addition(new VariantSet(kept), dropped);
     }
 
-    /** Returns the set without the variant with this id. */
     public VariantSet without(long variantId) {
         return new VariantSet(
                 variants.stream().filter(variant -> variant.variantId() != variantId).toList());
     }
 
-    /** Returns the encoded form. */
     public byte[] encode() {
         int size = HEADER_BYTES + CRC_BYTES;
         for (Variant variant : variants) {

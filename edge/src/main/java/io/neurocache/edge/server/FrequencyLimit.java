@@ -28,7 +28,6 @@ final class FrequencyLimit {
         this.onExcess = onExcess;
     }
 
-    /** Counts an event. */
     void count(long nowNanos) {
         fullNanos = (fullNanos - nowNanos < 0 ? nowNanos : fullNanos) + INTERVAL_NANOS;
         if (!isExceeded && fullNanos - nowNanos > BURST * INTERVAL_NANOS) {

@@ -2,7 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.util.concurrent.Future;
 
-/** Helpers for futures of writes and closes. Stateless. */
+/** Helpers for futures of writes and closes. */
 final class Futures {
     private Futures() {}
 

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages an HTTP/2 connection: settings, flow-control windows, limits on frames that cost the
- * server more than the client, idle timeout and GOAWAY. Confined to the event loop.
+ * server more than the client, idle timeout and GOAWAY.
  */
 final class Http2Connection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);

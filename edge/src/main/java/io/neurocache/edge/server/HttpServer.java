@@ -202,7 +202,6 @@ public final class HttpServer implements AutoCloseable {
         return serverContext.memory;
     }
 
-    /** Returns the server's counters. */
     public ServerCounters counters() {
         return serverContext.counters;
     }

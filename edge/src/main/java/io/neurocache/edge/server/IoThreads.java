@@ -71,7 +71,6 @@ public final class IoThreads implements AutoCloseable {
         return task -> new FastThreadLocalThread(task, "edge-io-" + next.getAndIncrement());
     }
 
-    /** Returns the event loops. */
     public EventLoopGroup group() {
         return group;
     }

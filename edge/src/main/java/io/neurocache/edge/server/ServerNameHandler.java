@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits for the server name of a TLS client (SNI, RFC 6066 §3) and continues with the certificate
  * for it. A certificate authority that checks who controls the host (TLS-ALPN-01, RFC 8737) gets
- * the certificate that responds to its challenge. Confined to the event loop.
+ * the certificate that responds to its challenge.
  */
 final class ServerNameHandler extends SniHandler {
     private static final int MAX_CLIENT_HELLO_BYTES = 16 << 10;

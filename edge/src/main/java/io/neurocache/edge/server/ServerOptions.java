@@ -40,7 +40,6 @@ public record ServerOptions(
                 ChallengeSource.NONE);
     }
 
-    /** Returns a copy for another listener. */
     public ServerOptions at(Listener other) {
         return new ServerOptions(other, certificates, limits, timeouts, responses, challenges);
     }
@@ -55,12 +54,10 @@ public record ServerOptions(
         return new ServerOptions(listener, other, limits, timeouts, responses, challenges);
     }
 
-    /** Returns a copy with other limits. */
     public ServerOptions withLimits(ServerLimits other) {
         return new ServerOptions(listener, certificates, other, timeouts, responses, challenges);
     }
 
-    /** Returns a copy with other timeouts. */
     public ServerOptions withTimeouts(ServerTimeouts other) {
         return new ServerOptions(listener, certificates, limits, other, responses, challenges);
     }

@@ -17,7 +17,6 @@ final class KeyChanges {
         private int fetches;
         private volatile long changes;
 
-        /** Returns the number of changes. */
         long changes() {
             return changes;
         }

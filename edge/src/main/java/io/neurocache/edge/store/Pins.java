@@ -67,7 +67,6 @@ public final class Pins {
         return pin;
     }
 
-    /** Returns the size of all pinned objects. */
     public synchronized long pinnedBytes() {
         return budget.used();
     }

@@ -69,7 +69,6 @@ public final class Scrubber implements AutoCloseable {
         this.worker = worker;
     }
 
-    /** Starts the walks. */
     void start() {
         var _ = worker.schedule(() -> walk(1), WALK_PAUSE.toNanos());
     }

@@ -185,7 +185,6 @@ public final class StoredHead {
                 provenance, routeIdentity(), status, other, asOfIndex, fields(), copies(), tags());
     }
 
-    /** Encodes the same head with other copies. */
     public byte[] withCopies(CompressedCopies other) {
         return encode(
                 provenance,
@@ -263,7 +262,6 @@ public final class StoredHead {
         return hasCacheStatus;
     }
 
-    /** Returns the status code. */
     public int status() {
         return status;
     }
@@ -367,12 +365,10 @@ public final class StoredHead {
         return meta.get(ValueLayout.JAVA_BYTE, COPY_COUNT_AT) == (byte) PENDING;
     }
 
-    /** Returns the number of compressed copies. */
     int copyCount() {
         return copyCount(meta);
     }
 
-    /** Returns the coding of a copy. */
     ContentCoding coding(int i) {
         ContentCoding coding = ContentCoding.ofCode(meta.get(ValueLayout.JAVA_BYTE, copyAt(i)));
         Check.invariant(coding != null, "a copy has an unknown coding");
@@ -384,7 +380,6 @@ public final class StoredHead {
         return meta.get(LONG, copyAt(i) + 1 + 2 * Integer.BYTES);
     }
 
-    /** Returns the head of a copy. */
     StoredHead copy(int i) {
         return new StoredHead(meta, provenance, hasCacheStatus, status, freshness, i);
     }

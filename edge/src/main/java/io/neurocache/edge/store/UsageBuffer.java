@@ -35,7 +35,6 @@ public final class UsageBuffer {
 
     public UsageBuffer() {}
 
-    /** Receives hits. */
     public interface Visitor {
         /**
          * Receives the hits of an object.
@@ -45,7 +44,6 @@ public final class UsageBuffer {
         void visit(int id, long times);
     }
 
-    /** Records a hit. */
     public void record(int id) {
         int[] ring = rings[(int) Thread.currentThread().threadId() & (RINGS - 1)];
         int at = (int) INT.getOpaque(ring, CURSOR);

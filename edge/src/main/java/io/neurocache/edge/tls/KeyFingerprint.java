@@ -23,7 +23,6 @@ public record KeyFingerprint(String sha256) {
         }
     }
 
-    /** Returns the fingerprint of a key. */
     public static KeyFingerprint of(PublicKey key) {
         byte[] encoded = key.getEncoded();
         if (encoded == null) {
@@ -33,7 +32,6 @@ public record KeyFingerprint(String sha256) {
         return new KeyFingerprint(Base64.getEncoder().encodeToString(Sha256.of(encoded)));
     }
 
-    /** Returns the fingerprint of a certificate's key. */
     public static KeyFingerprint of(X509Certificate certificate) {
         return of(certificate.getPublicKey());
     }

@@ -123,22 +123,18 @@ public final class UpstreamSelector {
         return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));
     }
 
-    /** Returns the id of this edge. */
     public int self() {
         return peerSet.self();
     }
 
-    /** Returns the number of peers. */
     public int peerCount() {
         return peerSet.others().size();
     }
 
-    /** Returns the ports of all peers. */
     public List<Integer> peerPorts() {
         return peerSet.all().stream().map(peer -> peer.address().port()).toList();
     }
 
-    /** Returns whether there are peers. */
     public boolean hasPeers() {
         return peerCount() > 0;
     }

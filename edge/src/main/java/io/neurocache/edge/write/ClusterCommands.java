@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Submits the purges and PUTs of requests to the cluster and calls back on the exchange's event
- * loop. Safe from any event loop; each exchange is handled on its own.
+ * loop.
  */
 final class ClusterCommands {
     private static final long SWEEP_CHECK_MILLIS = 100;

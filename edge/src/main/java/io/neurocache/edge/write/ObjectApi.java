@@ -29,8 +29,6 @@ import java.util.function.Supplier;
 /**
  * Handles requests that change the cache: PUT, DELETE and purges. The caller has checked that the
  * client may do that.
- *
- * <p>Safe from any event loop; each exchange is handled on its own.
  */
 public final class ObjectApi {
     /** The maximum length of the body of a purge. */

@@ -44,8 +44,6 @@ import org.jspecify.annotations.Nullable;
  *     |   the log entry names both nodes       |
  *     |-- PUBLISH or DROP -------------------->|
  * </pre>
- *
- * <p>Safe from any event loop; each upload is handled on its own.
  */
 final class UploadCopies {
     /** For how long peers that fail are tried again. They may be connecting or starting. */
@@ -78,7 +76,6 @@ final class UploadCopies {
     private final String key;
     private final long version;
 
-    /** Creates the steps for one upload. */
     UploadCopies(ObjectApi.Shared shared, EventLoop loop, String key, long version) {
         this.shared = shared;
         this.loop = loop;

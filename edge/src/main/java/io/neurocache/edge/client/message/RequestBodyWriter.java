@@ -41,7 +41,6 @@ public final class RequestBodyWriter {
         this(channel, length < 0 ? Framing.CHUNKED : Framing.PLAIN, length);
     }
 
-    /** Creates a writer for an HTTP/2 stream. */
     public static RequestBodyWriter ofHttp2(Channel stream, long length) {
         return new RequestBodyWriter(stream, Framing.HTTP_2, length);
     }
@@ -60,7 +59,6 @@ public final class RequestBodyWriter {
         return track(channel.writeAndFlush(RequestWriter.chunkEnd(channel.alloc())));
     }
 
-    /** Writes the end of the body. */
     public ChannelFuture end(Fields trailers) {
         ended = true;
         Object last =

@@ -170,7 +170,6 @@ public final class StreamResponse {
         }
     }
 
-    /** Handles the end of the stream. */
     public void end() {
         if (phase == Phase.HEAD) {
             invalid(Kind.CLOSED, "the stream ended without a response head");

@@ -6,7 +6,7 @@ import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads a block of stored field lines, {@code Name: value CRLF} each. Stateless. */
+/** Reads a block of stored field lines, {@code Name: value CRLF} each. */
 public final class FieldBlockReader {
     private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length:");
 

@@ -79,7 +79,6 @@ public final class HeadBuffer {
         return this;
     }
 
-    /** Adds a field line. */
     public HeadBuffer add(String name, String value) {
         text(name);
         reserve(2);

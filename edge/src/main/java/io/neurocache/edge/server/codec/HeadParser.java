@@ -72,7 +72,6 @@ final class HeadParser {
         REJECTED
     }
 
-    /** Resets the parser for the next head. */
     void reset() {
         method = "";
         target = "";

@@ -112,7 +112,6 @@ public final class Http1Decoder extends HttpRequestDecoder {
         return super.splitHeaderName(line, start, length);
     }
 
-    /** Discards all further input. */
     public void discard() {
         discarding = true;
     }

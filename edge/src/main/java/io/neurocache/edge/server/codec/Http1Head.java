@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Date;
 
-/** Writes HTTP/1.1 response heads as bytes. Stateless. */
+/** Writes HTTP/1.1 response heads as bytes. */
 public final class Http1Head {
     /** CR and LF as one short. */
     public static final int CRLF = '\r' << 8 | '\n';

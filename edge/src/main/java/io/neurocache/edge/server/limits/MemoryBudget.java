@@ -143,7 +143,6 @@ public final class MemoryBudget {
         return (MappedBytes) buffer;
     }
 
-    /** Returns the event loop of all QUIC connections. */
     public EventLoop quicLoop() {
         return quicLoop;
     }
@@ -164,7 +163,6 @@ public final class MemoryBudget {
         return share;
     }
 
-    /** Opens the share of a QUIC connection. */
     public Share openQuic(InetAddress address, Runnable evict) {
         return new Share(loop(quicLoop), quicBytes, Budget.clientOf(address), evict);
     }

@@ -211,7 +211,6 @@ public final class QuicBuffers {
         return 1 + inputBytes + unreadBytes / MAX_AMPLIFICATION + SENT_PACKET_BYTES * wastedPackets;
     }
 
-    /** Replaces the surcharge. */
     void surcharge(long bytes) {
         surchargeBytes = Math.min(bytes, maxBytes);
         share.measured(estimatedBytes() - CONNECTION_BYTES + surchargeBytes);

@@ -8,9 +8,7 @@ public enum RejectReason {
     MEMORY,
     /** The request violates the syntax or framing of its HTTP version. */
     MALFORMED,
-    /** The request target is too long. */
     URI_TOO_LONG,
-    /** The field section is too large. */
     HEADER_TOO_LARGE,
     /** The HTTP version, method or expectation is not supported. */
     NOT_SUPPORTED,

@@ -19,7 +19,6 @@ public record ServerTimeouts(
         Duration stalledWrite,
         Duration uploadGrace,
         Duration silence) {
-    /** Checks that all are positive. */
     public ServerTimeouts {
         Check.argument(header.isPositive(), "header must be positive");
         Check.argument(idle.isPositive(), "idle must be positive");
@@ -44,7 +43,6 @@ public record ServerTimeouts(
         return new ServerTimeouts(timeout, idle, stalledWrite, uploadGrace, silence);
     }
 
-    /** Returns a copy with another idle timeout. */
     public ServerTimeouts withIdle(Duration timeout) {
         return new ServerTimeouts(header, timeout, stalledWrite, uploadGrace, silence);
     }
