@@ -46,6 +46,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
     <!-- Brotli. Its native library is optional: without it, responses are compressed with gzip. -->
     <dependency>
       <groupId>com.aayushatharva.brotli4j</groupId>

@@ -24,7 +24,9 @@ module io.neurocache.edge {
     requires io.netty.transport.unix.common;
     requires io.netty.transport.classes.epoll;
     requires com.aayushatharva.brotli4j;
+    requires com.fasterxml.jackson.annotation;
     requires com.fasterxml.jackson.core;
+    requires com.fasterxml.jackson.databind;
     requires org.apache.commons.codec;
     requires org.slf4j;
     requires jdk.management;
@@ -45,4 +47,7 @@ module io.neurocache.edge {
     exports io.neurocache.edge.server.limits;
     exports io.neurocache.edge.tls;
     exports io.neurocache.edge.upstream;
+
+    opens io.neurocache.edge.write to
+            com.fasterxml.jackson.databind;
 }

@@ -110,10 +110,6 @@ public final class SyntheticResponses {
         text(exchange, 503, sentence, Fields.of("Retry-After", "1"));
     }
 
-    public void json(Exchange exchange, int status, String json) {
-        json(exchange, status, json, Fields.EMPTY);
-    }
-
     public void json(Exchange exchange, int status, String json, Fields more) {
         send(exchange, status, "application/json", json, more);
     }

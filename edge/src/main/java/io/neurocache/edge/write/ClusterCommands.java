@@ -8,13 +8,12 @@ import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,20 +34,15 @@ final class ClusterCommands {
     private final Cluster cluster;
     private final ObjectCatalog objectCatalog;
     private final Supplier<Routes> routes;
-    private final SyntheticResponses syntheticResponses;
+    private final SyntheticResponses responses;
     private final InstantSource clock;
 
-    ClusterCommands(
-            Cluster cluster,
-            ObjectCatalog objectCatalog,
-            Supplier<Routes> routes,
-            SyntheticResponses syntheticResponses,
-            InstantSource clock) {
-        this.clock = clock;
+    ClusterCommands(EdgeContext context, Supplier<Routes> routes, SyntheticResponses responses) {
+        this.clock = context.clock();
         this.routes = routes;
-        this.cluster = cluster;
-        this.objectCatalog = objectCatalog;
-        this.syntheticResponses = syntheticResponses;
+        this.cluster = context.cluster();
+        this.objectCatalog = context.catalog();
+        this.responses = responses;
     }
 
     /**
@@ -160,14 +154,14 @@ final class ClusterCommands {
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Done _ ->
-                                syntheticResponses.json(exchange, 200, json(index, List.of()));
+                                responses.json(exchange, 200, json(index, List.of()), Fields.EMPTY);
                         case Outcome.Pending pending ->
                                 respondPending(exchange, pending, Fields.EMPTY);
                         case Outcome.Unknown unknown
                                 when unknown.reason() == Cluster.Reason.REJECTED ->
-                                syntheticResponses.text(exchange, 404, "There is no such purge.");
+                                responses.text(exchange, 404, "There is no such purge.");
                         case Outcome.Unknown unknown ->
-                                syntheticResponses.unavailable(
+                                responses.unavailable(
                                         exchange, sentence(unknown.message()) + "Try again.");
                     }
                 };
@@ -209,22 +203,16 @@ final class ClusterCommands {
                                         "Location",
                                         "/purge/" + pending.index() + (isUpload ? UPLOADS : ""))
                                 .build();
-        syntheticResponses.json(exchange, 202, json(pending.index(), pending.nodes()), location);
+        responses.json(exchange, 202, json(pending.index(), pending.nodes()), location);
     }
 
     private String json(long index, List<Cluster.PendingNode> pending) {
         long now = clock.millis();
-        StringJoiner nodes = new StringJoiner(",");
-        for (Cluster.PendingNode each : pending) {
-            long until = Math.ceilDiv(now + each.leaseMillis() + each.staleMillis(), 1000);
-            nodes.add(
-                    "{\"node\":"
-                            + each.node()
-                            + ",\"until\":\""
-                            + Instant.ofEpochSecond(until)
-                            + "\"}");
-        }
-        return "{\"index\":" + index + ",\"pending\":[" + nodes + "]}";
+        return new PurgeReply(
+                        index,
+                        null,
+                        pending.stream().map(each -> PurgeReply.Node.of(each, now)).toList())
+                .toJson();
     }
 
     /** Responds that a purge or PUT failed or that its outcome is unknown. */
@@ -235,7 +223,7 @@ final class ClusterCommands {
                     case OVERLOADED -> "Nothing was changed: try again.";
                     case REJECTED -> "Nothing was changed.";
                 };
-        syntheticResponses.unavailable(exchange, sentence(outcome.message()) + consequence);
+        responses.unavailable(exchange, sentence(outcome.message()) + consequence);
     }
 
     /** Turns the cluster's message into a sentence, followed by a space. */

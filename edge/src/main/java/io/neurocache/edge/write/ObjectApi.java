@@ -4,7 +4,6 @@ import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Limit;
-import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
@@ -42,32 +41,25 @@ public final class ObjectApi {
 
     private static final int NAME_OVERHEAD_CHARS = 64;
 
-    private final Shared shared;
+    // The parts that the other classes of this package work with.
+    final ResponseStore store;
+    final Variants variants;
+    final StagedPuts stagedPuts;
+    final StagedPutResolver resolver;
+    final UpstreamSelector upstreams;
+    final KeyLocks keyLocks;
+    final Cluster cluster;
+    final ClusterCommands commands;
+    final SyntheticResponses responses;
+    final CacheObserver observer;
+    final EdgeCounters counters;
+    final EdgeEnvironment environment;
+    final EdgeClock clock;
 
-    /**
-     * The parts that all these requests use.
-     *
-     * @param maxBodyBytes the maximum length of an object
-     */
-    record Shared(
-            ResponseStore store,
-            Variants variants,
-            StagedPuts stagedPuts,
-            StagedPutResolver resolver,
-            UpstreamSelector upstreams,
-            KeyLocks keyLocks,
-            Cluster cluster,
-            ClusterCommands commands,
-            Supplier<NameParser> names,
-            SyntheticResponses responses,
-            CacheObserver observer,
-            EdgeCounters counters,
-            long maxBodyBytes,
-            EdgeEnvironment environment) {
-        EdgeClock clock() {
-            return environment.clock();
-        }
-    }
+    /** The maximum length of an object. */
+    final long maxBodyBytes;
+
+    final Supplier<NameParser> names;
 
     /**
      * Creates the API for the objects of this edge.
@@ -81,38 +73,31 @@ public final class ObjectApi {
             UpstreamSelector upstreams,
             Supplier<NameParser> names,
             SyntheticResponses responses) {
-        Limits limits = context.limits();
-        this.shared =
-                new Shared(
-                        objects.store(),
-                        objects.variants(),
-                        objects.stagedPuts(),
-                        resolver,
-                        upstreams,
-                        new KeyLocks(limits.getInt(Limit.MAX_WAITERS)),
-                        context.cluster(),
-                        new ClusterCommands(
-                                context.cluster(),
-                                context.catalog(),
-                                () -> names.get().routes(),
-                                responses,
-                                context.clock()),
-                        names,
-                        responses,
-                        context.observer(),
-                        context.counters(),
-                        Math.min(objects.store().maxBodyBytes(), limits.get(Limit.MAX_BODY)),
-                        context.environment());
+        this.store = objects.store();
+        this.variants = objects.variants();
+        this.stagedPuts = objects.stagedPuts();
+        this.resolver = resolver;
+        this.upstreams = upstreams;
+        this.keyLocks = new KeyLocks(context.limits().getInt(Limit.MAX_WAITERS));
+        this.cluster = context.cluster();
+        this.commands = new ClusterCommands(context, () -> names.get().routes(), responses);
+        this.responses = responses;
+        this.observer = context.observer();
+        this.counters = context.counters();
+        this.environment = context.environment();
+        this.clock = context.clock();
+        this.maxBodyBytes = Math.min(store.maxBodyBytes(), context.limits().get(Limit.MAX_BODY));
+        this.names = names;
     }
 
     /** Handles {@code PUT /cache/{key}}. */
     public void put(Exchange exchange, String key) {
-        PutHandler.start(shared, exchange, key);
+        PutHandler.start(this, exchange, key);
     }
 
     /** Handles a peer's request to copy, publish or drop an upload. */
     public void hold(Exchange exchange, String key, UploadStep step) {
-        new UploadCopies(shared, exchange.eventLoop(), key, step.version()).handle(exchange, step);
+        new UploadCopies(this, exchange.eventLoop(), key, step.version()).handle(exchange, step);
     }
 
     /**
@@ -120,33 +105,32 @@ public final class ObjectApi {
      * client gets 204 or 404, no edge serves the object anymore.
      */
     public void delete(Exchange exchange, String key) {
-        WritePreconditions condition = new WritePreconditions(shared, exchange, key);
+        WritePreconditions condition = new WritePreconditions(this, exchange, key);
         Runnable locked =
                 () -> {
                     if (condition.holds()) {
-                        shared.commands()
-                                .delete(exchange, key, outcome -> deleted(exchange, key, outcome));
+                        commands.delete(exchange, key, outcome -> deleted(exchange, key, outcome));
                     } else {
-                        shared.keyLocks().unlock(key);
-                        shared.responses().preconditionFailed(exchange);
+                        keyLocks.unlock(key);
+                        responses.preconditionFailed(exchange);
                     }
                 };
-        if (!shared.keyLocks().lock(key, condition.lockMode(), exchange::execute, locked)) {
-            shared.responses().overloaded(exchange);
+        if (!keyLocks.lock(key, condition.lockMode(), exchange::execute, locked)) {
+            responses.overloaded(exchange);
         }
     }
 
     private void deleted(Exchange exchange, String key, Cluster.Outcome outcome) {
-        shared.keyLocks().unlock(key);
+        keyLocks.unlock(key);
         Consumer<Cluster.Outcome.Done> confirmed =
                 done -> {
                     if (done.isFound()) {
-                        shared.responses().empty(exchange, 204, Fields.EMPTY);
+                        responses.empty(exchange, 204, Fields.EMPTY);
                     } else {
-                        shared.responses().text(exchange, 404, "No such object is cached.");
+                        responses.text(exchange, 404, "No such object is cached.");
                     }
                 };
-        shared.commands().respond(exchange, outcome, confirmed);
+        commands.respond(exchange, outcome, confirmed);
     }
 
     /**
@@ -155,7 +139,7 @@ public final class ObjectApi {
      */
     public void purge(Exchange exchange) {
         if (!exchange.request().method().equals("POST")) {
-            shared.responses().text(exchange, 405, "Use POST.", Fields.of("Allow", "POST"));
+            responses.text(exchange, 405, "Use POST.", Fields.of("Allow", "POST"));
             return;
         }
         String tooLarge = "The body is larger than the limit of " + MAX_PURGE_BYTES + " bytes.";
@@ -163,19 +147,22 @@ public final class ObjectApi {
                 exchange,
                 MAX_PURGE_BYTES,
                 body -> purge(exchange, body),
-                () -> shared.responses().text(exchange, 413, tooLarge));
+                () -> responses.text(exchange, 413, tooLarge));
     }
 
     private void purge(Exchange exchange, byte[] body) {
-        switch (PurgeBody.read(body)) {
-            case PurgeBody.Result.Accepted purge -> purge(exchange, purge);
-            case PurgeBody.Result.Rejected(String message) ->
-                    shared.responses().text(exchange, 400, message);
+        PurgeBody purge;
+        try {
+            purge = PurgeBody.read(body);
+        } catch (IllegalArgumentException e) {
+            responses.text(exchange, 400, String.valueOf(e.getMessage()));
+            return;
         }
+        purge(exchange, purge);
     }
 
-    private void purge(Exchange exchange, PurgeBody.Result.Accepted purge) {
-        NameParser parser = shared.names().get();
+    private void purge(Exchange exchange, PurgeBody purge) {
+        NameParser parser = this.names.get();
         List<String> names = new ArrayList<>();
         long chars = 0;
         for (String name : purge.names()) {
@@ -188,11 +175,8 @@ public final class ObjectApi {
                         }) {
                     chars += NAME_OVERHEAD_CHARS + completed.length();
                     if (completed.length() > MAX_NAME_CHARS || chars > MAX_COMPLETED_CHARS) {
-                        shared.responses()
-                                .text(
-                                        exchange,
-                                        413,
-                                        "Nothing was purged: send fewer or shorter names.");
+                        responses.text(
+                                exchange, 413, "Nothing was purged: send fewer or shorter names.");
                         return;
                     }
                     names.add(completed);
@@ -204,19 +188,21 @@ public final class ObjectApi {
                                 + "\": "
                                 + e.getMessage()
                                 + ".";
-                shared.responses().text(exchange, 400, text);
+                responses.text(exchange, 400, text);
                 return;
             }
         }
         // Edges only look for the objects of keys, so other purges cannot report a find.
         boolean isOfKeys = purge.target() == Purge.Target.KEYS;
         Consumer<Cluster.Outcome.Done> confirmed =
-                done -> {
-                    String found = isOfKeys ? ",\"found\":" + done.isFound() : "";
-                    shared.responses()
-                            .json(exchange, 200, "{\"index\":" + done.index() + found + "}");
-                };
-        ClusterCommands commands = shared.commands();
+                done ->
+                        responses.json(
+                                exchange,
+                                200,
+                                new PurgeReply(done.index(), isOfKeys ? done.isFound() : null, null)
+                                        .toJson(),
+                                Fields.EMPTY);
+
         commands.purge(
                 exchange,
                 purge.target(),
@@ -228,17 +214,16 @@ public final class ObjectApi {
     /** Handles {@code GET /purge/{index}}. */
     public void purgeStatus(Exchange exchange, String index) {
         if (!exchange.request().isRead()) {
-            shared.responses().text(exchange, 405, "Use GET.", Fields.of("Allow", "GET, HEAD"));
+            responses.text(exchange, 405, "Use GET.", Fields.of("Allow", "GET, HEAD"));
         } else if (!index.matches("[1-9][0-9]{0,17}")) {
-            shared.responses()
-                    .text(exchange, 404, "Use /purge/{index}, with the index of a purge.");
+            responses.text(exchange, 404, "Use /purge/{index}, with the index of a purge.");
         } else {
-            shared.commands().respondStatus(exchange, Long.parseLong(index));
+            commands.respondStatus(exchange, Long.parseLong(index));
         }
     }
 
     /** Handles the methods PURGE and BAN. */
     public void purgePage(Exchange exchange) {
-        PurgeMethod.start(shared, exchange);
+        PurgeMethod.start(this, exchange);
     }
 }

@@ -3,7 +3,14 @@ package io.neurocache.edge.write;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.neurocache.base.Check;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.Purge.Target;
 import io.neurocache.edge.rules.CacheTag;
@@ -11,181 +18,133 @@ import io.neurocache.slab.Slab;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the body of {@code POST /purge}: a JSON object with one of {@code keys}, {@code prefix},
- * {@code tags} and {@code all}, and optionally {@code soft}.
+ * The body of {@code POST /purge}: a JSON object with one of {@code keys}, {@code prefix}, {@code
+ * tags} and {@code all}, and optionally {@code soft}.
  *
- * <p>An instance parses one body, on one thread.
+ * @param names keys and prefixes are as they were written
  */
-final class PurgeBody {
-    private static final JsonFactory JSON = new JsonFactory();
+record PurgeBody(Target target, List<String> names, boolean isSoft) {
+    /** Enough to notice one name too many. It bounds the memory of the tree. */
+    private static final int MAX_TOKENS = Purge.MAX_NAMES + 16;
+
+    static final JsonMapper JSON =
+            JsonMapper.builder(
+                            JsonFactory.builder()
+                                    .streamReadConstraints(
+                                            StreamReadConstraints.builder()
+                                                    .maxTokenCount(MAX_TOKENS)
+                                                    .build())
+                                    .build())
+                    .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                    .build();
+
     private static final String TARGETS = "\"keys\", \"prefix\", \"tags\" or \"all\"";
 
-    private final JsonParser parser;
-    private @Nullable Target target;
-    private List<String> names = List.of();
-    private @Nullable Boolean soft;
+    private static final String TOO_MANY = "has more than " + Purge.MAX_NAMES + " strings";
 
-    private PurgeBody(JsonParser parser) {
-        this.parser = parser;
+    /**
+     * Parses a body in UTF-8.
+     *
+     * @throws IllegalArgumentException with the message for the client
+     */
+    static PurgeBody read(byte[] body) {
+        List<PurgeBody> found = new ArrayList<>();
+        JsonNode object = parse(body);
+        boolean isSoft = object.has("soft") && bool("soft", object.get("soft"));
+        object.forEachEntry((field, value) -> {
+            switch (field) {
+                case "keys" -> found.add(new PurgeBody(Target.KEYS, list(field, value), isSoft));
+                case "tags" -> found.add(new PurgeBody(Target.TAGS, list(field, value), isSoft));
+                case "prefix" ->
+                        found.add(
+                                new PurgeBody(
+                                        Target.PREFIX, List.of(string(field, value)), isSoft));
+                case "all" -> {
+                    check(bool(field, value), field, "must be true or absent");
+                    found.add(new PurgeBody(Target.ALL, List.of(), isSoft));
+                }
+                default ->
+                        Check.argument(
+                                field.equals("soft"),
+                                "Unknown field \"%s\": use %s, and optionally \"soft\"."
+                                        .formatted(printable(field), TARGETS));
+            }
+        });
+        Check.argument(!found.isEmpty(), "Nothing to purge: the body needs " + TARGETS + ".");
+        Check.argument(found.size() == 1, "Use only one of " + TARGETS + ".");
+        return found.getFirst();
     }
 
-    /** The result of parsing. */
-    sealed interface Result {
-        /** The body is valid. Keys and prefixes are as they were written. */
-        record Accepted(Target target, List<String> names, boolean isSoft) implements Result {}
-
-        /**
-         * The body is invalid.
-         *
-         * @param message the error message for the client
-         */
-        record Rejected(String message) implements Result {}
-    }
-
-    /** An invalid body, with the error message for the client. */
-    private static final class InvalidBody extends Exception {
-        private static final long serialVersionUID = 1;
-
-        InvalidBody(String message) {
-            super(message, null, false, false);
-        }
-
-        Result.Rejected rejected() {
-            return new Result.Rejected(String.valueOf(getMessage()));
-        }
-    }
-
-    /** Parses a body in UTF-8. */
-    static Result read(byte[] body) {
+    private static JsonNode parse(byte[] body) {
         try (JsonParser parser = JSON.createParser(body)) {
-            return new PurgeBody(parser).purge();
-        } catch (InvalidBody invalid) {
-            return invalid.rejected();
-        } catch (JsonProcessingException e) {
-            return new Result.Rejected(
-                    "The body is not JSON: " + firstLine(e.getOriginalMessage()));
+            Check.argument(
+                    parser.nextToken() == JsonToken.START_OBJECT,
+                    "The body must be a JSON object with " + TARGETS + ".");
+            JsonStreamContext top = parser.getParsingContext();
+            try {
+                JsonNode object = JSON.readTree(parser);
+                Check.argument(
+                        parser.nextToken() == null, "Unexpected content after the JSON object.");
+                return object;
+            } catch (IOException e) {
+                String field = printable(String.valueOf(top.getCurrentName()));
+                check(parser.currentTokenCount() <= MAX_TOKENS, field, TOO_MANY);
+                Check.argument(
+                        !(e instanceof MismatchedInputException),
+                        "Duplicate field \"" + field + "\".");
+                throw e;
+            }
         } catch (IOException e) {
-            return new Result.Rejected("The body is not JSON: " + firstLine(e.getMessage()));
+            String message =
+                    e instanceof JsonProcessingException json
+                            ? json.getOriginalMessage()
+                            : String.valueOf(e.getMessage());
+            String line = message.lines().findFirst().orElse("");
+            throw new IllegalArgumentException(
+                    "The body is not JSON: " + line + (line.endsWith(".") ? "" : "."), e);
         }
     }
 
-    private static String firstLine(@Nullable String message) {
-        String line = message == null ? "" : message.lines().findFirst().orElse("");
-        return line.endsWith(".") ? line : line + ".";
+    private static List<String> list(String field, JsonNode value) {
+        check(value.isArray(), field, "must be a list of strings");
+        check(value.size() <= Purge.MAX_NAMES, field, TOO_MANY);
+        check(!value.isEmpty(), field, "is empty");
+        return value.valueStream().map(each -> string(field, each)).toList();
     }
 
-    private Result purge() throws IOException, InvalidBody {
-        if (parser.nextToken() != JsonToken.START_OBJECT) {
-            throw new InvalidBody("The body must be a JSON object with " + TARGETS + ".");
-        }
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            field(parser.currentName());
-        }
-        if (parser.nextToken() != null) {
-            throw new InvalidBody("Unexpected content after the JSON object.");
-        }
-        Target chosen = target;
-        if (chosen == null) {
-            throw new InvalidBody("Nothing to purge: the body needs " + TARGETS + ".");
-        }
-        return new Result.Accepted(chosen, names, Boolean.TRUE.equals(soft));
-    }
-
-    private void field(String name) throws IOException, InvalidBody {
-        parser.nextToken();
-        switch (name) {
-            case "keys" -> names(Target.KEYS, name, list(name));
-            case "tags" -> names(Target.TAGS, name, list(name));
-            case "prefix" -> names(Target.PREFIX, name, List.of(string(name)));
-            case "all" -> {
-                if (!bool(name)) {
-                    throw new InvalidBody("\"all\" must be true or absent.");
-                }
-                names(Target.ALL, name, List.of());
-            }
-            case "soft" -> {
-                if (soft != null) {
-                    throw new InvalidBody("Duplicate field \"soft\".");
-                }
-                soft = bool(name);
-            }
-            default ->
-                    throw new InvalidBody(
-                            "Unknown field \""
-                                    + printable(name)
-                                    + "\": use "
-                                    + TARGETS
-                                    + ", and optionally \"soft\".");
-        }
-    }
-
-    private void names(Target newTarget, String field, List<String> newNames) throws InvalidBody {
-        if (target == newTarget) {
-            throw new InvalidBody("Duplicate field \"" + field + "\".");
-        }
-        if (target != null) {
-            throw new InvalidBody("Use only one of " + TARGETS + ".");
-        }
-        target = newTarget;
-        names = newNames;
-    }
-
-    private List<String> list(String field) throws IOException, InvalidBody {
-        if (parser.currentToken() != JsonToken.START_ARRAY) {
-            throw new InvalidBody("\"" + field + "\" must be a list of strings.");
-        }
-        List<String> list = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (list.size() == Purge.MAX_NAMES) {
-                throw new InvalidBody(
-                        "\"" + field + "\" has more than " + Purge.MAX_NAMES + " strings.");
-            }
-            list.add(string(field));
-        }
-        if (list.isEmpty()) {
-            throw new InvalidBody("\"" + field + "\" is empty.");
-        }
-        return list;
-    }
-
-    private String string(String field) throws IOException, InvalidBody {
+    private static String string(String field, JsonNode value) {
         boolean isList = !field.equals("prefix");
-        if (parser.currentToken() != JsonToken.VALUE_STRING) {
-            throw new InvalidBody(
-                    "\"" + field + (isList ? "\" must contain strings." : "\" must be a string."));
-        }
-        String text = parser.getText();
-        if (text.isEmpty()) {
-            throw new InvalidBody(
-                    "\"" + field + (isList ? "\" contains an empty string." : "\" is empty."));
-        }
-        boolean isTag = field.equals("tags");
-        int max = isTag ? CacheTag.MAX_TAG_CHARS : Slab.MAX_KEY_BYTES;
-        if (text.length() > max) {
-            throw new InvalidBody(
-                    "\"" + field + "\" contains a string of more than " + max + " characters.");
-        }
-        if (isTag && !text.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
-            throw new InvalidBody("\"tags\" contains an invalid character: use printable ASCII.");
-        }
-        if (isTag && (!text.equals(text.strip()) || (text.contains(",") && text.contains(" ")))) {
-            throw new InvalidBody(
-                    "No response can have the tag \""
-                            + printable(text)
-                            + "\": list each tag by itself, without spaces around it.");
+        check(value.isTextual(), field, isList ? "must contain strings" : "must be a string");
+        String text = value.textValue();
+        check(!text.isEmpty(), field, isList ? "contains an empty string" : "is empty");
+        int max = field.equals("tags") ? CacheTag.MAX_TAG_CHARS : Slab.MAX_KEY_BYTES;
+        check(text.length() <= max, field, "contains a string of more than " + max + " characters");
+        if (field.equals("tags")) {
+            check(
+                    CacheTag.isValid(text),
+                    field,
+                    "contains an invalid character: use printable ASCII");
+            if (!text.equals(text.strip()) || (text.contains(",") && text.contains(" "))) {
+                throw new IllegalArgumentException(
+                        "No response can have the tag \""
+                                + printable(text)
+                                + "\": list each tag by itself, without spaces around it.");
+            }
         }
         return text;
     }
 
-    private boolean bool(String field) throws InvalidBody {
-        return switch (parser.currentToken()) {
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            default -> throw new InvalidBody("\"" + field + "\" must be true or false.");
-        };
+    private static boolean bool(String field, JsonNode value) {
+        check(value.isBoolean(), field, "must be true or false");
+        return value.booleanValue();
+    }
+
+    private static void check(boolean holds, String field, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException("\"" + field + "\" " + problem + ".");
+        }
     }
 
     /** Returns the start of a text, to be quoted in a message. */

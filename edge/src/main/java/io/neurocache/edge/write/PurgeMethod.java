@@ -8,7 +8,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
-import io.neurocache.edge.write.PurgeBody.Result.Accepted;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -58,23 +57,23 @@ public final class PurgeMethod {
     }
 
     /** Purges what a request names. The caller has checked that its sender is allowed to. */
-    static void start(ObjectApi.Shared shared, Exchange exchange) {
-        Accepted purge;
+    static void start(ObjectApi api, Exchange exchange) {
+        PurgeBody purge;
         try {
-            purge = purge(exchange.request(), shared.names().get());
+            purge = purge(exchange.request(), api.names.get());
         } catch (IllegalArgumentException e) {
-            shared.responses().text(exchange, 400, "Nothing was purged: " + e.getMessage() + ".");
+            api.responses.text(exchange, 400, "Nothing was purged: " + e.getMessage() + ".");
             return;
         }
         if (purge == null) {
             String text =
                     "Nothing was purged: use a URL, a prefix of URLs followed by \".*\", or tags.";
-            shared.responses().text(exchange, 501, text);
+            api.responses.text(exchange, 501, text);
             return;
         }
         Consumer<Cluster.Outcome.Done> confirmed =
-                _ -> shared.responses().text(exchange, 200, "Purged.");
-        ClusterCommands commands = shared.commands();
+                _ -> api.responses.text(exchange, 200, "Purged.");
+        ClusterCommands commands = api.commands;
         commands.purge(
                 exchange,
                 purge.target(),
@@ -84,7 +83,7 @@ public final class PurgeMethod {
     }
 
     /** Returns the purge that a request describes; null if it describes no valid one. */
-    private static @Nullable Accepted purge(RequestHead request, NameParser names) {
+    private static @Nullable PurgeBody purge(RequestHead request, NameParser names) {
         Fields fields = request.fields();
         for (String name : OTHER_TARGETS) {
             String value = fields.first(name);
@@ -101,7 +100,7 @@ public final class PurgeMethod {
             // Tags for both kinds of purge all get the stronger one.
             boolean isSoft = TAG_FIELDS.stream().noneMatch(fields::contains);
             return lists.contains(ANYTHING)
-                    ? new Accepted(
+                    ? new PurgeBody(
                             Purge.Target.PREFIX, names.allPagesOf(request.authority()), isSoft)
                     : ofTags(String.join(",", lists), literalTags(fields), isSoft);
         }
@@ -121,7 +120,7 @@ public final class PurgeMethod {
         Purge.Target target = isPrefix ? Purge.Target.PREFIX : Purge.Target.KEYS;
         return isPattern(name)
                 ? null
-                : new Accepted(target, names.pagesOf(request.authority(), name), false);
+                : new PurgeBody(target, names.pagesOf(request.authority(), name), false);
     }
 
     /** Returns the tags that a response with the same fields would have. */
@@ -137,7 +136,7 @@ public final class PurgeMethod {
      * Returns the purge of a list of tags, or of the regular expression that applications make of
      * one for Varnish: {@code ((^|,)cat_1(,|$))|((^|,)cat_2(,|$))}.
      */
-    private static @Nullable Accepted ofTags(String text, List<String> literal, boolean isSoft) {
+    private static @Nullable PurgeBody ofTags(String text, List<String> literal, boolean isSoft) {
         String list =
                 text.replace("(^|,)", "")
                         .replace("(,|$)", "")
@@ -152,7 +151,7 @@ public final class PurgeMethod {
                         && tags.stream().noneMatch(tag -> tag.matches(".*[+?].*"));
         List<String> all = Stream.concat(tags.stream(), literal.stream()).distinct().toList();
         return isList && all.size() <= Purge.MAX_NAMES
-                ? new Accepted(Purge.Target.TAGS, all, isSoft)
+                ? new PurgeBody(Purge.Target.TAGS, all, isSoft)
                 : null;
     }
 

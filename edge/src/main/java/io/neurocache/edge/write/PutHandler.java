@@ -64,7 +64,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                             CacheTag.ALL_FIELDS.stream())
                     .toList();
 
-    private final ObjectApi.Shared shared;
+    private final ObjectApi api;
     private final Exchange exchange;
     private final String key;
     private final WritePreconditions condition;
@@ -82,46 +82,46 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private long copiedNanos;
 
     private PutHandler(
-            ObjectApi.Shared shared, Exchange exchange, String key, WritePreconditions condition) {
-        this.shared = shared;
+            ObjectApi api, Exchange exchange, String key, WritePreconditions condition) {
+        this.api = api;
         this.exchange = exchange;
         this.key = key;
         this.condition = condition;
-        this.startNanos = shared.clock().nanoTime();
-        this.version = shared.environment().random().nextLong(1, UploadStep.MAX_VERSION);
-        this.copies = new UploadCopies(shared, exchange.eventLoop(), key, version);
+        this.startNanos = api.clock.nanoTime();
+        this.version = api.environment.random().nextLong(1, UploadStep.MAX_VERSION);
+        this.copies = new UploadCopies(api, exchange.eventLoop(), key, version);
         this.storedFields = storedFields(exchange.request().fields(), key);
         this.writer =
-                shared.store().headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
+                api.store.headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
     }
 
     /** Handles a PUT, or rejects it before the body is sent. */
-    static void start(ObjectApi.Shared shared, Exchange exchange, String key) {
-        WritePreconditions condition = new WritePreconditions(shared, exchange, key);
+    static void start(ObjectApi api, Exchange exchange, String key) {
+        WritePreconditions condition = new WritePreconditions(api, exchange, key);
         if (exchange.request().fields().contains("Content-Range")) {
-            shared.responses().text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
+            api.responses.text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
         } else if (CacheTag.of(exchange.request().fields()).dropped() > 0) {
-            shared.responses()
+            api.responses
                     .text(
                             exchange,
                             400,
                             "A tag may have "
                                     + CacheTag.MAX_TAG_CHARS
                                     + " printable ASCII characters.");
-        } else if (exchange.requestBodyLength() > shared.maxBodyBytes()) {
-            tooLarge(shared, exchange);
+        } else if (exchange.requestBodyLength() > api.maxBodyBytes) {
+            tooLarge(api, exchange);
         } else if (!condition.holds()) {
             // Checked again after the body has arrived, because other writes may come first.
-            shared.responses().preconditionFailed(exchange);
+            api.responses.preconditionFailed(exchange);
         } else {
-            PutHandler putHandler = new PutHandler(shared, exchange, key, condition);
+            PutHandler putHandler = new PutHandler(api, exchange, key, condition);
             exchange.setListener(putHandler);
             exchange.receiveBody(putHandler);
         }
     }
 
     private Fields storedFields(Fields sent, String key) {
-        long now = shared.clock().millis();
+        long now = api.clock.millis();
         Fields endToEnd = HopByHop.endToEnd(sent);
         Fields.Builder storedFields = Fields.builder();
         for (String name : KEPT) {
@@ -151,9 +151,9 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     private void write(ByteBuf data) {
-        if (writer.written() + data.readableBytes() > shared.maxBodyBytes()) {
+        if (writer.written() + data.readableBytes() > api.maxBodyBytes) {
             abandon();
-            tooLarge(shared, exchange);
+            tooLarge(api, exchange);
             return;
         }
         digest.update(data.nioBuffers());
@@ -162,7 +162,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             case FULL -> noSpace();
             case TOO_LARGE -> {
                 abandon();
-                tooLarge(shared, exchange);
+                tooLarge(api, exchange);
             }
         }
     }
@@ -173,30 +173,30 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             return;
         }
         isReceiving = false;
-        if (!shared.keyLocks().lock(key, condition.lockMode(), exchange::execute, this::stage)) {
+        if (!api.keyLocks.lock(key, condition.lockMode(), exchange::execute, this::stage)) {
             abandon();
-            shared.responses().overloaded(exchange);
+            api.responses.overloaded(exchange);
         }
     }
 
     private void stage() {
-        long now = shared.clock().millis();
+        long now = api.clock.millis();
         Freshness freshness =
                 Freshness.ofUpload(
                         new ResponseHead(200, storedFields), new ResponseTimes(now, now));
         boolean isAllowed = condition.holds();
         if (!isAllowed || !freshness.isServable(now)) {
-            shared.keyLocks().unlock(key);
+            api.keyLocks.unlock(key);
             abandon();
             if (isAllowed) {
-                shared.responses()
+                api.responses
                         .text(
                                 exchange,
                                 400,
                                 "Nothing was changed: the object would expire at once. Give it a"
                                         + " longer lifetime, or use no-cache without one.");
             } else {
-                shared.responses().preconditionFailed(exchange);
+                api.responses.preconditionFailed(exchange);
             }
             return;
         }
@@ -206,11 +206,11 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                         0,
                         200,
                         freshness,
-                        shared.cluster().appliedIndex(),
+                        api.cluster.appliedIndex(),
                         storedFields);
-        Staged staged = shared.stagedPuts().stage(key, version, writer, meta);
+        Staged staged = api.stagedPuts.stage(key, version, writer, meta);
         if (staged == null) {
-            shared.keyLocks().unlock(key);
+            api.keyLocks.unlock(key);
             noSpace();
             return;
         }
@@ -223,7 +223,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                 case Result.Alone() -> commit(staged, held, null);
                 case Result.Full() -> {
                     drop(staged);
-                    shared.responses()
+                    api.responses
                             .text(
                                     exchange,
                                     507,
@@ -232,7 +232,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                 }
                 case Result.Unreachable() -> {
                     drop(staged);
-                    shared.responses()
+                    api.responses
                             .unavailable(
                                     exchange,
                                     "This node cannot reach its cluster for a second copy. Nothing"
@@ -244,9 +244,9 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private void commit(Staged staged, Held held, @Nullable Peer peer) {
         second = peer;
-        copiedNanos = shared.clock().nanoTime();
+        copiedNanos = api.clock.nanoTime();
         List<Integer> others = peer == null ? List.of() : List.of(peer.member());
-        shared.commands()
+        api.commands
                 .supersede(exchange, held, version, others, outcome -> committed(staged, outcome));
     }
 
@@ -255,19 +255,19 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         if (outcome instanceof Outcome.Unknown(Cluster.Reason reason, String _)
                 && (reason == Cluster.Reason.REJECTED || reason == Cluster.Reason.OVERLOADED)) {
             tellSecond(UploadStep.Kind.DROP, 0);
-            shared.stagedPuts().drop(staged);
+            api.stagedPuts.drop(staged);
         }
-        long index = shared.resolver().confirm(outcome);
+        long index = api.resolver.confirm(outcome);
         StagedPuts.Result result = index == 0 ? StagedPuts.Result.STAGED : publish(staged, index);
         if (!(outcome instanceof Outcome.Unknown)) {
             report(result);
         }
         staged.setAttended(false);
-        shared.keyLocks().unlock(key);
+        api.keyLocks.unlock(key);
         // A second node that has waited long for the entry may have dropped its copy.
         boolean hasSecond =
                 second != null
-                        && shared.clock().nanoTime() - copiedNanos
+                        && api.clock.nanoTime() - copiedNanos
                                 < StagedPutResolver.DROP_AFTER.toNanos() / 2;
 
         Fields fields =
@@ -277,31 +277,31 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                         COPIES,
                         hasSecond ? "2" : "1");
         switch (outcome) {
-            case Outcome.Unknown unknown -> shared.commands().respondUnconfirmed(exchange, unknown);
+            case Outcome.Unknown unknown -> api.commands.respondUnconfirmed(exchange, unknown);
             case Outcome _ when result == StagedPuts.Result.LOST -> noSpace();
             case Outcome.Pending pending ->
-                    shared.commands().respondPending(exchange, pending, fields);
+                    api.commands.respondPending(exchange, pending, fields);
             case Outcome.Done done ->
-                    shared.responses().empty(exchange, done.isFound() ? 204 : 201, fields);
+                    api.responses.empty(exchange, done.isFound() ? 204 : 201, fields);
         }
     }
 
     private StagedPuts.Result publish(Staged staged, long index) {
         tellSecond(UploadStep.Kind.PUBLISH, index);
-        return shared.resolver().publish(staged, index);
+        return api.resolver.publish(staged, index);
     }
 
     /** Reports an upload whose entry is committed, also if it is published later. */
     private void report(StagedPuts.Result result) {
         if (result == StagedPuts.Result.SUPERSEDED) {
-            shared.counters().superseded.increment();
+            api.counters.superseded.increment();
         } else if (result != StagedPuts.Result.LOST) {
-            shared.counters().stored.increment();
-            long micros = Math.max(0, (shared.clock().nanoTime() - startNanos) / 1_000);
+            api.counters.stored.increment();
+            long micros = Math.max(0, (api.clock.nanoTime() - startNanos) / 1_000);
             CacheObserver.FillInfo how =
                     new CacheObserver.FillInfo(
                             writer.written(), CacheObserver.FillInfo.CLIENT, micros);
-            shared.observer().stored(key, CacheObserver.NO_ID, how);
+            api.observer.stored(key, CacheObserver.NO_ID, how);
         }
     }
 
@@ -312,8 +312,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     }
 
     private void drop(Staged staged) {
-        shared.stagedPuts().drop(staged);
-        shared.keyLocks().unlock(key);
+        api.stagedPuts.drop(staged);
+        api.keyLocks.unlock(key);
     }
 
     @Override
@@ -328,8 +328,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private void noSpace() {
         abandon();
-        shared.counters().notStored.increment();
-        shared.responses().text(exchange, 507, "The cache has no space for this object.");
+        api.counters.notStored.increment();
+        api.responses.text(exchange, 507, "The cache has no space for this object.");
     }
 
     /** Drops the object if its body is incomplete. */
@@ -344,8 +344,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         writer.abort();
     }
 
-    private static void tooLarge(ObjectApi.Shared shared, Exchange exchange) {
-        String text = "The object is larger than the limit of " + shared.maxBodyBytes() + " bytes.";
-        shared.responses().text(exchange, 413, text);
+    private static void tooLarge(ObjectApi api, Exchange exchange) {
+        String text = "The object is larger than the limit of " + api.maxBodyBytes + " bytes.";
+        api.responses.text(exchange, 413, text);
     }
 }

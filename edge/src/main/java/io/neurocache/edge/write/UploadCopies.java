@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *     |   the log entry names both nodes       |
  *     |-- PUBLISH or DROP -------------------->|
  * </pre>
+ *
+ * <p>Safe from any event loop; each upload is handled on its own.
  */
 final class UploadCopies {
     /** For how long peers that fail are tried again. They may be connecting or starting. */
@@ -71,13 +73,14 @@ final class UploadCopies {
         record Unreachable() implements Result {}
     }
 
-    private final ObjectApi.Shared shared;
+    private final ObjectApi api;
     private final EventLoop loop;
     private final String key;
     private final long version;
 
-    UploadCopies(ObjectApi.Shared shared, EventLoop loop, String key, long version) {
-        this.shared = shared;
+    /** Creates the steps for one upload. */
+    UploadCopies(ObjectApi api, EventLoop loop, String key, long version) {
+        this.api = api;
         this.loop = loop;
         this.key = key;
         this.version = version;
@@ -85,14 +88,14 @@ final class UploadCopies {
 
     /** Asks one peer after the other to copy the upload, which is staged here. */
     void copy(Consumer<Result> done) {
-        copy(shared.clock().nanoTime() + RETRY_FOR.toNanos(), done);
+        copy(api.clock.nanoTime() + RETRY_FOR.toNanos(), done);
     }
 
     private void copy(long deadlineNanos, Consumer<Result> done) {
-        List<Peer> peers = shared.upstreams().rankedPeers(key);
+        List<Peer> peers = api.upstreams.rankedPeers(key);
         // A node without a lease may not know its peers yet, and may have to empty its cache.
         if (peers.isEmpty() && hasLease()) {
-            boolean isStaged = shared.stagedPuts().find(key, version) != null;
+            boolean isStaged = api.stagedPuts.find(key, version) != null;
             done.accept(isStaged ? new Result.Alone() : new Result.Unreachable());
             return;
         }
@@ -101,7 +104,7 @@ final class UploadCopies {
                 !peers.isEmpty(),
                 result -> {
                     if (result instanceof Result.Unreachable
-                            && deadlineNanos - shared.clock().nanoTime() > 0
+                            && deadlineNanos - api.clock.nanoTime() > 0
                             && (peers.isEmpty() || hasLease())) {
                         var _ =
                                 loop.schedule(
@@ -115,7 +118,7 @@ final class UploadCopies {
     }
 
     private boolean hasLease() {
-        return shared.cluster().isLeased(shared.cluster().appliedIndex());
+        return api.cluster.isLeased(api.cluster.appliedIndex());
     }
 
     private void copy(List<Peer> peers, boolean wereFull, Consumer<Result> done) {
@@ -142,7 +145,7 @@ final class UploadCopies {
     }
 
     private OriginCall ask(Peer peer, Kind kind, long index, OriginListener listener) {
-        return shared.upstreams()
+        return api.upstreams
                 .ask(loop, peer, key, new UploadStep(kind, version, index), listener);
     }
 
@@ -152,13 +155,13 @@ final class UploadCopies {
             new Download(exchange).start();
             return;
         }
-        Staged staged = shared.stagedPuts().find(key, version);
+        Staged staged = api.stagedPuts.find(key, version);
         if (staged != null && step.kind() == Kind.PUBLISH) {
-            shared.resolver().publish(staged, step.index());
+            api.resolver.publish(staged, step.index());
         } else if (staged != null) {
-            shared.stagedPuts().drop(staged);
+            api.stagedPuts.drop(staged);
         }
-        shared.responses().empty(exchange, 204, Fields.EMPTY);
+        api.responses.empty(exchange, 204, Fields.EMPTY);
     }
 
     /** Passes on the result at the end of a response. */
@@ -197,7 +200,7 @@ final class UploadCopies {
         void start() {
             exchange.respond(new ResponseHead(202, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
             PeerRequestInfo requester = PeerRequestInfo.of(exchange.request().fields());
-            Peer peer = requester == null ? null : shared.upstreams().peer(requester.member());
+            Peer peer = requester == null ? null : api.upstreams.peer(requester.member());
             if (peer == null) {
                 finish(FAILED);
             } else {
@@ -211,10 +214,10 @@ final class UploadCopies {
             PeerResponseInfo info = PeerResponseInfo.of(head.fields());
             if (info == null || head.status() != 200) {
                 finish(FAILED);
-            } else if (bodyLength > shared.maxBodyBytes()) {
+            } else if (bodyLength > api.maxBodyBytes) {
                 finish(FULL);
             } else {
-                long now = shared.clock().millis();
+                long now = api.clock.millis();
                 Storability.Store store = Storability.ofUpload(head, new ResponseTimes(now, now));
                 Fields fields =
                         store.head().fields().toBuilder()
@@ -228,12 +231,12 @@ final class UploadCopies {
                                 0,
                                 200,
                                 store.freshness(),
-                                shared.cluster().appliedIndex(),
+                                api.cluster.appliedIndex(),
                                 fields,
                                 CompressedCopies.NONE,
                                 TagHashes.ofPeer(head.fields()));
                 checksum = info.checksum();
-                writer = shared.store().headlessWriter(CacheKey.bytes(key), bodyLength);
+                writer = api.store.headlessWriter(CacheKey.bytes(key), bodyLength);
             }
         }
 
@@ -256,9 +259,9 @@ final class UploadCopies {
         public void end(Fields trailers) {
             ObjectWriter open = Objects.requireNonNull(writer);
             if (checksum.equals(OptionalInt.of(open.checksum()))) {
-                finish(shared.stagedPuts().stage(key, version, open, meta) == null ? FULL : STAGED);
+                finish(api.stagedPuts.stage(key, version, open, meta) == null ? FULL : STAGED);
             } else {
-                shared.counters().peerMismatches.increment();
+                api.counters.peerMismatches.increment();
                 finish(FAILED);
             }
         }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * replaces, with {@code If-Match} it replaces only the version it has seen.
  */
 final class WritePreconditions {
-    private final ObjectApi.Shared shared;
+    private final ObjectApi api;
     private final Exchange exchange;
     private final String key;
 
-    WritePreconditions(ObjectApi.Shared shared, Exchange exchange, String key) {
-        this.shared = shared;
+    WritePreconditions(ObjectApi api, Exchange exchange, String key) {
+        this.api = api;
         this.exchange = exchange;
         this.key = key;
     }
@@ -37,22 +37,20 @@ final class WritePreconditions {
         if (lockMode() == KeyLocks.Mode.SHARED) {
             return true;
         }
-        long handle =
-                shared.variants().acquire(key, VariantSet.ANY_ROUTE, exchange.request().fields());
+        long handle = api.variants.acquire(key, VariantSet.ANY_ROUTE, exchange.request().fields());
         if (handle == Slab.NONE) {
             return holdsFor(null);
         }
-        StoredHead head = shared.store().head(handle);
+        StoredHead head = api.store.head(handle);
         boolean isStored =
-                head != null
-                        && head.verdict(shared.cluster().activePurges(), key) != Verdict.PURGED;
+                head != null && head.verdict(api.cluster.activePurges(), key) != Verdict.PURGED;
         boolean holds = holdsFor(head == null || !isStored ? null : head.response());
-        shared.store().slab().release(handle);
+        api.store.slab().release(handle);
         return holds;
     }
 
     private boolean holdsFor(@Nullable ResponseHead stored) {
-        long now = shared.clock().millis();
+        long now = api.clock.millis();
         return Conditional.evaluate(exchange.request(), stored, Conditional.Role.ORIGIN, now)
                 == Conditional.Outcome.PROCEED;
     }

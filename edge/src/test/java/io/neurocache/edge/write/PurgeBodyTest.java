@@ -1,7 +1,8 @@
 package io.neurocache.edge.write;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
@@ -17,17 +18,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PurgeBodyTest {
-    private static PurgeBody.Result read(String body) {
+    private static PurgeBody read(String body) {
         return PurgeBody.read(body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static Purge accepted(String body) {
-        var purge = assertInstanceOf(PurgeBody.Result.Accepted.class, read(body));
+        var purge = read(body);
         return new Purge(purge.target(), purge.names(), purge.isSoft());
     }
 
     private static String rejected(String body) {
-        return assertInstanceOf(PurgeBody.Result.Rejected.class, read(body), body).message();
+        return String.valueOf(
+                assertThrows(IllegalArgumentException.class, () -> read(body), body).getMessage());
     }
 
     @Test
@@ -98,7 +100,7 @@ class PurgeBodyTest {
             })
     void errorsNameTheProblem(String body, String message) {
         if (message == null) {
-            assertInstanceOf(PurgeBody.Result.Accepted.class, read(body));
+            accepted(body);
             return;
         }
         String said = rejected(body == null ? "" : body);
@@ -114,6 +116,9 @@ class PurgeBodyTest {
         assertEquals(
                 "\"keys\" has more than 1000 strings.",
                 rejected("{\"keys\":[" + most + ",\"k\"]}"));
+        assertEquals(
+                "\"tags\" has more than 1000 strings.",
+                rejected("{\"tags\":[" + most + "," + most + "]}"));
         String longest = "x".repeat(65_535);
         accepted("{\"prefix\":\"" + longest + "\"}");
         assertEquals(
@@ -127,7 +132,17 @@ class PurgeBodyTest {
 
     @Property(tries = 500)
     void arbitraryBytesAreHandled(@ForAll byte[] body) {
-        PurgeBody.read(body);
+        assertNotNull(outcome(body));
+    }
+
+    /** Returns the purge, or the message for the client. */
+    private static Object outcome(byte[] body) {
+        try {
+            return PurgeBody.read(body);
+        } catch (IllegalArgumentException e) {
+            assertEquals(IllegalArgumentException.class, e.getClass());
+            return String.valueOf(e.getMessage());
+        }
     }
 
     @Test
@@ -145,7 +160,7 @@ class PurgeBodyTest {
                     count ->
                             (parts[0] + parts[1].repeat(count) + parts[2])
                                     .getBytes(StandardCharsets.US_ASCII),
-                    PurgeBody::read);
+                    PurgeBodyTest::outcome);
         }
     }
 }
