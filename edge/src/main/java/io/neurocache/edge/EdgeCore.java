@@ -140,16 +140,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
         SyntheticResponses responses = new SyntheticResponses(clock);
         gate = new RouteGate(responses, environment);
-        upstreams =
-                new UpstreamSelector(
-                        outside.origins(),
-                        outside.peers(),
-                        objectCatalog,
-                        cluster,
-                        counters,
-                        environment);
+        upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
 
-        compressor = new Compressor(objects, cluster, counters, environment);
+        compressor = new Compressor(context, objects);
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
         cache = new Cache(context, objects, resolver, compressor, upstreams, routes::get);
         traffic =

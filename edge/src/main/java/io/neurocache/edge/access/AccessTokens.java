@@ -23,9 +23,7 @@ public final class AccessTokens {
     /** By the SHA-256 of the secret, in lower-case hexadecimal. */
     private volatile Map<String, Scope> shared = Map.of();
 
-    /**
-     * What a token allows. Each scope includes those before it.
-     */
+    /** What a token allows. Each scope includes those before it. */
     public enum Scope {
         /** Metrics, events, the dashboard and everything else that only reads. */
         READ,

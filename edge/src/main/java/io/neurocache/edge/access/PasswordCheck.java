@@ -91,7 +91,7 @@ public final class PasswordCheck implements AutoCloseable {
             Object client,
             Consumer<Result> callback) {
         byte[] credentials = credentials(authorization);
-        int colon = indexOfColon(credentials);
+        int colon = new String(credentials, StandardCharsets.ISO_8859_1).indexOf(':');
         if (colon < 0 || credentials.length - colon - 1 > MAX_PASSWORD_BYTES) {
             callback.accept(Result.FAILED);
             return () -> {};
@@ -205,14 +205,6 @@ public final class PasswordCheck implements AutoCloseable {
         } catch (IllegalArgumentException notBase64) {
             return new byte[0];
         }
-    }
-
-    private static int indexOfColon(byte[] credentials) {
-        int index = 0;
-        while (index < credentials.length && credentials[index] != ':') {
-            index++;
-        }
-        return index == credentials.length ? -1 : index;
     }
 
     /** Returns what is remembered instead of the password. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge.address;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,9 +37,7 @@ public record HostPort(String host, int port) {
      */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
-        if (colon < 0) {
-            throw new IllegalArgumentException("no port; write HOST:PORT, such as 127.0.0.1:8080");
-        }
+        Check.argument(colon >= 0, "no port; write HOST:PORT, such as 127.0.0.1:8080");
         String host = text.substring(0, colon);
         if (host.isEmpty() || host.equals("*")) {
             throw new IllegalArgumentException(
@@ -48,14 +47,10 @@ public record HostPort(String host, int port) {
         int port = parsePort(text.substring(colon + 1));
         if (host.startsWith("[") && host.endsWith("]")) {
             String literal = host.substring(1, host.length() - 1);
-            if (literal.indexOf(':') < 0) {
-                throw new IllegalArgumentException("[ ] must enclose an IPv6 address");
-            }
+            Check.argument(literal.indexOf(':') >= 0, "[ ] must enclose an IPv6 address");
             return new HostPort(literal, port);
         }
-        if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("an IPv6 address needs brackets: [::1]:8080");
-        }
+        Check.argument(host.indexOf(':') < 0, "an IPv6 address needs brackets: [::1]:8080");
         return new HostPort(host, port);
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.address;
 
+import io.neurocache.base.Check;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -77,13 +78,10 @@ public record OriginAddress(boolean tls, String host, int port, String path) {
     }
 
     private static void requireAuthorityAndPath(String text) {
-        if (text.indexOf('@') >= 0) {
-            throw new IllegalArgumentException(
-                    "an origin must not contain a user name or password");
-        }
-        if (text.indexOf('?') >= 0 || text.indexOf('#') >= 0) {
-            throw new IllegalArgumentException("an origin must not have a query or a fragment");
-        }
+        Check.argument(text.indexOf('@') < 0, "an origin must not contain a user name or password");
+        Check.argument(
+                text.indexOf('?') < 0 && text.indexOf('#') < 0,
+                "an origin must not have a query or a fragment");
     }
 
     private static String unbracketed(String host) {
@@ -91,9 +89,7 @@ public record OriginAddress(boolean tls, String host, int port, String path) {
             return host;
         }
         String literal = host.endsWith("]") ? host.substring(1, host.length() - 1) : "";
-        if (literal.indexOf(':') < 0) {
-            throw new IllegalArgumentException("[ ] must enclose an IPv6 address");
-        }
+        Check.argument(literal.indexOf(':') >= 0, "[ ] must enclose an IPv6 address");
         return literal;
     }
 

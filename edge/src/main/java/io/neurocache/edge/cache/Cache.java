@@ -28,6 +28,7 @@ import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +154,7 @@ public final class Cache {
         this.compressor = compressor;
         this.upstreams = upstreams;
         this.fills = new ActiveFills(context, objects, upstreams, history, compressor);
-        this.invalidator = new Invalidator(variants, cluster, catalog, routes, clock);
+        this.invalidator = new Invalidator(this);
 
         this.responses = new SyntheticResponses(clock);
         this.recorder = new OriginRecorder(history, clock);
@@ -233,6 +234,19 @@ public final class Cache {
             store.slab().release(handle);
         }
         return head;
+    }
+
+    /** Reads an acquired object and releases it. Returns null where {@link #headOrRelease} does. */
+    <T> @Nullable T read(long handle, BiFunction<Long, StoredHead, @Nullable T> reader) {
+        StoredHead head = headOrRelease(handle);
+        if (head == null) {
+            return null;
+        }
+        try {
+            return reader.apply(handle, head);
+        } finally {
+            store.slab().release(handle);
+        }
     }
 
     /** Returns the number of the latest fill, for {@link CacheRequest#fillsAtArrival}. */

@@ -2,15 +2,11 @@ package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
-import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Invalidation;
-import io.neurocache.edge.store.Variants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,7 +16,6 @@ import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,35 +51,17 @@ final class Invalidator {
 
     private long lastNanos;
 
-    private final EdgeClock clock;
-    private final Variants variants;
-    private final Cluster cluster;
-    private final ObjectCatalog objectCatalog;
-    private final Supplier<Routes> routes;
+    private final Cache cache;
 
-    /**
-     * Creates an invalidator for the objects of this edge and its cluster.
-     *
-     * @param routes returns the active routes, which know the keys of a URL
-     */
-    Invalidator(
-            Variants variants,
-            Cluster cluster,
-            ObjectCatalog objectCatalog,
-            Supplier<Routes> routes,
-            EdgeClock clock) {
-        this.clock = clock;
-        this.lastNanos = clock.nanoTime() - PAUSE_NANOS;
-        this.routes = routes;
-        this.variants = variants;
-        this.cluster = cluster;
-        this.objectCatalog = objectCatalog;
+    Invalidator(Cache cache) {
+        this.cache = cache;
+        this.lastNanos = cache.clock.nanoTime() - PAUSE_NANOS;
     }
 
     /** Removes what a request made invalid, given the response of the origin. */
     void responded(EventLoop loop, RequestHead request, ResponseHead response) {
         for (String target : Invalidation.targets(request, response)) {
-            for (String name : routes.get().keysOf("//" + request.authority() + target)) {
+            for (String name : cache.routes.get().keysOf("//" + request.authority() + target)) {
                 CacheKey.keysCoveredBy(name).forEach(key -> remove(loop, key));
             }
         }
@@ -101,11 +78,11 @@ final class Invalidator {
 
     private void remove(EventLoop loop, String key) {
         unsettled.merge(key, 1, Integer::sum);
-        if (variants.remove(key)) {
+        if (cache.variants.remove(key)) {
             purgeSoon(loop, key);
             return;
         }
-        objectCatalog.locate(
+        cache.catalog.locate(
                 List.of(key),
                 known -> {
                     if (known.isEmpty()) {
@@ -137,7 +114,7 @@ final class Invalidator {
             return;
         }
         isBusy = true;
-        long wait = Math.max(0, lastNanos + PAUSE_NANOS - clock.nanoTime());
+        long wait = Math.max(0, lastNanos + PAUSE_NANOS - cache.clock.nanoTime());
         try {
             var _ = loop.schedule(() -> purgeWaiting(loop), wait, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {
@@ -148,12 +125,12 @@ final class Invalidator {
 
     private void purgeWaiting(EventLoop loop) {
         List<String> keys = takeWaiting();
-        cluster.purge(
+        cache.cluster.purge(
                 new Purge(Purge.Target.KEYS, keys, false), outcome -> purged(loop, keys, outcome));
     }
 
     private synchronized List<String> takeWaiting() {
-        lastNanos = clock.nanoTime();
+        lastNanos = cache.clock.nanoTime();
         List<String> keys = new ArrayList<>();
         int before = waitingBytes;
         while (!waiting.isEmpty()

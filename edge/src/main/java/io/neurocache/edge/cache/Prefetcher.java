@@ -101,10 +101,8 @@ public final class Prefetcher {
     }
 
     private void fetch(String name, EventLoop loop) {
-        RequestHead request = request(name);
-        CacheRequest cacheRequest =
-                request == null ? null : cacheRequest(name, request, cache.routes.get());
-        if (request == null || cacheRequest == null || !hasUpstream(cacheRequest)) {
+        CacheRequest cacheRequest = request(name, cache.routes.get());
+        if (cacheRequest == null || !hasUpstream(cacheRequest)) {
             drop(name);
             onEnd();
         } else if (inspector.isYoung(cacheRequest)) {
@@ -143,43 +141,31 @@ public final class Prefetcher {
         }
     }
 
-    private static CacheRequest cacheRequest(String name, RequestHead request, Routes routes) {
-        return CacheKey.isPage(name)
-                ? CacheRequest.ofPage(
-                        routes, request, request.scheme(), UrlPath.of(request.target()), 0, null)
-                : CacheRequest.ofKey(routes, request, name, 0);
-    }
-
-    /** Returns the route of an object; null if no route matches. */
-    static @Nullable Route route(String name, Routes routes) {
-        RequestHead request = request(name);
-        return request == null ? null : cacheRequest(name, request, routes).route();
-    }
-
     /**
      * Returns the request that a client would send; null if the name is invalid, or if it does not
      * reveal how to meet the conditions of a route.
      */
-    private static @Nullable RequestHead request(String name) {
-
+    static @Nullable CacheRequest request(String name, Routes routes) {
         if (!CacheKey.isPage(name)) {
-            String target = CacheRequest.CACHE_PATH + name;
-            return isTarget(target) ? request("http", NO_SITE, target) : null;
+            var head =
+                    new RequestHead(
+                            "GET", "http", NO_SITE, CacheRequest.CACHE_PATH + name, PURPOSE);
+            return isTarget(name) ? CacheRequest.ofKey(routes, head, name, 0) : null;
         }
         String key = CacheKey.canonical(name);
-        int scheme = CacheKey.schemeLength(key);
-        int host = scheme + 2;
-        int path = key.indexOf('/', host);
-        return scheme > 0 && path > host && isTarget(key)
-                ? request(
-                        key.substring(0, scheme - 1),
-                        key.substring(host, path),
-                        key.substring(path))
-                : null;
-    }
-
-    private static RequestHead request(String scheme, String authority, String target) {
-        return new RequestHead("GET", scheme, authority, target, PURPOSE);
+        if (CacheKey.schemeLength(key) == 0
+                || CacheKey.authority(key).isEmpty()
+                || !isTarget(key)) {
+            return null;
+        }
+        var head =
+                new RequestHead(
+                        "GET",
+                        CacheKey.scheme(key),
+                        CacheKey.authority(key),
+                        CacheKey.target(key),
+                        PURPOSE);
+        return CacheRequest.ofPage(routes, head, head.scheme(), UrlPath.of(head.target()), 0, null);
     }
 
     private static boolean isTarget(String text) {

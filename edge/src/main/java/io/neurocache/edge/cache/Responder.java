@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.cache.BodySender.BodyPart;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;

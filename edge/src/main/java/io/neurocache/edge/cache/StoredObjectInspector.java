@@ -13,7 +13,6 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredKey;
 import io.neurocache.slab.Slab;
-import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +31,13 @@ public final class StoredObjectInspector implements CacheInspector {
 
     @Override
     public boolean isFresh(String name) {
-        return test(acquire(name), head -> isFresh(name, head));
+        return Boolean.TRUE.equals(cache.read(acquire(name), (_, head) -> isFresh(name, head)));
     }
 
     @Override
     public boolean mayPrefetch(String name) {
-        Route route = Prefetcher.route(name, cache.routes.get());
+        CacheRequest request = Prefetcher.request(name, cache.routes.get());
+        Route route = request == null ? null : request.route();
         return !CacheKey.isConditional(name)
                 && (route == null
                         || (route.mayPrefetch()
@@ -46,17 +46,13 @@ public final class StoredObjectInspector implements CacheInspector {
 
     @Override
     public @Nullable StoredObject find(String name) {
-        long handle = acquire(name);
-        if (handle == Slab.NONE) {
-            return null;
-        }
-        Slab slab = store.slab();
-        StoredHead head = StoredHead.read(slab.meta(handle));
-        boolean isFresh = head != null && isFresh(name, head);
-        StoredObject storedObject =
-                new StoredObject(isFresh, slab.storedAtMillis(handle), store.bodyLength(handle));
-        slab.release(handle);
-        return storedObject;
+        return cache.read(
+                acquire(name),
+                (handle, head) ->
+                        new StoredObject(
+                                isFresh(name, head),
+                                store.slab().storedAtMillis(handle),
+                                store.bodyLength(handle)));
     }
 
     @Override
@@ -71,31 +67,22 @@ public final class StoredObjectInspector implements CacheInspector {
 
     /** Returns whether an object is fresh and not in the last tenth of its lifetime. */
     boolean isYoung(CacheRequest request) {
-        return test(
-                acquire(request.key(), request.routeIdentity()),
-                head -> {
-                    Freshness freshness = head.freshness();
-                    long left = freshness.ttlSeconds(cache.clock.millis());
-                    long life = freshness.freshnessLifetimeMillis() / 1_000;
-                    return isFresh(request.key(), head) && left > Math.max(1, life / LAST_PART);
-                });
+        return Boolean.TRUE.equals(
+                cache.read(
+                        acquire(request.key(), request.routeIdentity()),
+                        (_, head) -> {
+                            Freshness freshness = head.freshness();
+                            long left = freshness.ttlSeconds(cache.clock.millis());
+                            long life = freshness.freshnessLifetimeMillis() / 1_000;
+                            return isFresh(request.key(), head)
+                                    && left > Math.max(1, life / LAST_PART);
+                        }));
     }
 
     private boolean isFresh(String name, StoredHead head) {
         return head.freshness().isServable(cache.clock.millis())
                 && head.verdict(cache.cluster.activePurges(), CacheKey.canonical(name))
                         == Verdict.CURRENT;
-    }
-
-    /** Tests the result of a lookup and releases it. */
-    private boolean test(long handle, Predicate<StoredHead> condition) {
-        if (handle == Slab.NONE) {
-            return false;
-        }
-        StoredHead head = store.head(handle);
-        boolean isMet = head != null && condition.test(head);
-        store.slab().release(handle);
-        return isMet;
     }
 
     /** Finds an object, fresh or not. Returns a handle with a reference or {@link Slab#NONE}. */
@@ -140,66 +127,49 @@ public final class StoredObjectInspector implements CacheInspector {
 
     @Override
     public byte @Nullable [] body(String name, int maxBytes) {
-        long handle = isFresh(name) ? acquire(name) : Slab.NONE;
-        if (handle == Slab.NONE) {
-            return null;
-        }
-        Slab slab = store.slab();
-        try {
-            boolean isSmall = store.bodyLength(handle) <= maxBytes;
-            if (!isSmall || !store.verify(handle)) {
-                return null;
-            }
-            byte[] body = new byte[(int) store.bodyLength(handle)];
-            copy(slab, handle, body);
-            return body;
-        } finally {
-            slab.release(handle);
-        }
+        return cache.read(
+                acquire(name),
+                (handle, head) ->
+                        isFresh(name, head)
+                                        && store.bodyLength(handle) <= maxBytes
+                                        && store.verify(handle)
+                                ? start(handle, maxBytes)
+                                : null);
     }
 
     @Override
     public @Nullable TextBody text(
             String name, int id, int maxBytes, Predicate<String> isWantedType) {
+        long byId = store.slab().acquireById(id);
+        // Compression may have given it another ID.
+        return cache.read(
+                byId == Slab.NONE ? acquire(name) : byId,
+                (handle, head) -> {
+                    String type = head.fields().first("Content-Type");
+                    boolean isWanted =
+                            type != null
+                                    && isWantedType.test(type)
+                                    && StoredKey.cacheKey(store.slab().key(handle))
+                                            .equals(CacheKey.canonical(name));
+                    return type != null && isWanted
+                            ? new TextBody(
+                                    type,
+                                    head.fields().combined("Content-Encoding"),
+                                    start(handle, maxBytes))
+                            : null;
+                });
+    }
+
+    /** Returns the start of a body, without its compressed copies. */
+    private byte[] start(long handle, int maxBytes) {
+        byte[] to = new byte[(int) Math.min(maxBytes, store.bodyLength(handle))];
         Slab slab = store.slab();
-        long handle = slab.acquireById(id);
-        if (handle == Slab.NONE) {
-            // Compression has given it another ID.
-            handle = acquire(name);
-        }
-        if (handle == Slab.NONE) {
-            return null;
-        }
-        try {
-            StoredHead head = StoredHead.read(slab.meta(handle));
-            String type = head == null ? null : head.fields().first("Content-Type");
-            if (head == null
-                    || type == null
-                    || !isWantedType.test(type)
-                    || !isUnder(slab.key(handle), CacheKey.canonical(name))) {
-                return null;
-            }
-            int length = (int) Math.min(maxBytes, store.bodyLength(handle));
-            byte[] body = new byte[length];
-            copy(slab, handle, body);
-            return new TextBody(type, head.fields().combined("Content-Encoding"), body);
-        } finally {
-            slab.release(handle);
-        }
-    }
-
-    /** Returns whether a key in the slab is a cache key or belongs to one of its variants. */
-    private static boolean isUnder(byte[] slabKey, String key) {
-        return StoredKey.cacheKey(slabKey).equals(key);
-    }
-
-    private static void copy(Slab slab, long handle, byte[] to) {
         int copied = 0;
         for (int i = 0; copied < to.length; i++) {
             int length = Math.min(to.length - copied, slab.extentLength(handle, i));
-            ByteBuffer extent = slab.buffer(slab.extentOffset(handle, i), length);
-            extent.get(to, copied, length);
+            slab.buffer(slab.extentOffset(handle, i), length).get(to, copied, length);
             copied += length;
         }
+        return to;
     }
 }

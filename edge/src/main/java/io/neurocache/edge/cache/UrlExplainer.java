@@ -105,33 +105,28 @@ public final class UrlExplainer {
     }
 
     private @Nullable StoredCopy copy(String key, long route) {
-        long handle =
-                key.length() > Slab.MAX_KEY_BYTES
-                        ? Slab.NONE
-                        : cache.variants.acquireAny(key, route);
-        if (handle == Slab.NONE) {
-            return null;
-        }
-        try {
-            StoredHead head = cache.store.head(handle);
-            Verdict verdict =
-                    head == null ? Verdict.PURGED : head.verdict(cache.cluster.activePurges(), key);
-            if (head == null || verdict == Verdict.PURGED) {
-                return null;
-            }
-            Freshness freshness = head.freshness();
-            return new StoredCopy(
-                    head.status(),
-                    OriginResponse.shown(head.response()),
-                    verdict == Verdict.CURRENT
-                            ? freshness
-                            : freshness.staleFrom(
-                                    head.softPurgeMillis(cache.cluster.activePurges(), key)),
-                    head.provenance() == StoredHead.Provenance.UPLOAD,
-                    cache.store.bodyLength(handle),
-                    cache.variants.count(key));
-        } finally {
-            cache.store.slab().release(handle);
-        }
+        return key.length() > Slab.MAX_KEY_BYTES
+                ? null
+                : cache.read(
+                        cache.variants.acquireAny(key, route),
+                        (handle, head) -> copy(key, handle, head));
+    }
+
+    private @Nullable StoredCopy copy(String key, long handle, StoredHead head) {
+        Verdict verdict = head.verdict(cache.cluster.activePurges(), key);
+        Freshness freshness =
+                verdict == Verdict.SOFT_PURGED
+                        ? head.freshness()
+                                .staleFrom(head.softPurgeMillis(cache.cluster.activePurges(), key))
+                        : head.freshness();
+        return verdict == Verdict.PURGED
+                ? null
+                : new StoredCopy(
+                        head.status(),
+                        OriginResponse.shown(head.response()),
+                        freshness,
+                        head.provenance() == StoredHead.Provenance.UPLOAD,
+                        cache.store.bodyLength(handle),
+                        cache.variants.count(key));
     }
 }

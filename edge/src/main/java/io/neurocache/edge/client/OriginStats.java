@@ -141,20 +141,12 @@ public final class OriginStats {
 
     /** Returns the number of calls that have ended. */
     public long calls() {
-        return sum(false);
+        return results.values().stream().mapToLong(LongAdder::sum).sum();
     }
 
     /** Returns the number of calls that failed. */
     public long errors() {
-        return sum(true);
-    }
-
-    private long sum(boolean onlyErrors) {
-        long sum = 0;
-        for (Result result : Result.values()) {
-            sum += result.isError() || !onlyErrors ? calls(result) : 0;
-        }
-        return sum;
+        return results.keySet().stream().filter(Result::isError).mapToLong(this::calls).sum();
     }
 
     /** Returns the times from the start of a call to its response head. */

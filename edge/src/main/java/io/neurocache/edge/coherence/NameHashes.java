@@ -59,7 +59,7 @@ public final class NameHashes {
     }
 
     /** Mixes the bits, because FNV hashes of short names have similar high bits. */
-    static long mixed(long hash) {
+    public static long mixed(long hash) {
         long z = (hash ^ (hash >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
         return z ^ (z >>> 31);

@@ -3,7 +3,7 @@ package io.neurocache.edge.compression;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.compression.Dictionaries.Delta;
-import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.environment.Worker;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CompressionRules;
@@ -50,23 +50,14 @@ public final class Compressor implements AutoCloseable {
     private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
     private final Worker worker;
 
-    /**
-     * Creates a compressor for the objects of an edge.
-     *
-     * @param cluster provides the purges
-     */
-    public Compressor(
-            StoredObjects objects,
-            Cluster cluster,
-            EdgeCounters counters,
-            EdgeEnvironment environment) {
+    public Compressor(EdgeContext context, StoredObjects objects) {
         this.store = objects.store();
         this.slab = store.slab();
         this.variants = objects.variants();
-        this.cluster = cluster;
-        this.counters = counters;
+        this.cluster = context.cluster();
+        this.counters = context.counters();
         this.dictionaries = new Dictionaries(store);
-        this.worker = environment.lowPriorityWorker("edge-compress");
+        this.worker = context.environment().lowPriorityWorker("edge-compress");
     }
 
     /**

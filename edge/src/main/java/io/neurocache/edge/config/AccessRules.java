@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
@@ -67,9 +68,9 @@ public record AccessRules(
         static RateLimit parse(String text) {
             int slash = text.indexOf('/');
             long requests = Tokens.digits(text.substring(0, Math.max(slash, 0)), Integer.MAX_VALUE);
-            if (requests == Tokens.NOT_A_NUMBER) {
-                throw new IllegalArgumentException("must be REQUESTS/TIME, such as 100/1m or 10/s");
-            }
+            Check.argument(
+                    requests != Tokens.NOT_A_NUMBER,
+                    "must be REQUESTS/TIME, such as 100/1m or 10/s");
             String period = text.substring(slash + 1);
             return new RateLimit(
                     (int) requests,

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,7 @@ public record OriginRules(
                 throw new IllegalArgumentException("weights must be from 1 to " + MAX_WEIGHT);
             }
         }
-        if (maxRequests < 0) {
-            throw new IllegalArgumentException("max-requests must not be negative");
-        }
+        Check.argument(maxRequests >= 0, "max-requests must not be negative");
     }
 
     /** Which origin gets a request, among those that are healthy. */

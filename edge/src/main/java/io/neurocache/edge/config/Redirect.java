@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
@@ -23,9 +24,7 @@ public record Redirect(int status, UrlChange change) {
                     "must be a path or URL, and optionally a status: https://example.com/** 301");
         }
         String status = parts.length == 1 ? "302" : parts[1];
-        if (!status.matches("30[12378]")) {
-            throw new IllegalArgumentException("the status must be 301, 302, 303, 307 or 308");
-        }
+        Check.argument(status.matches("30[12378]"), "the status must be 301, 302, 303, 307 or 308");
         return new Redirect(Integer.parseInt(status), UrlChange.of(path, parts[0]));
     }
 

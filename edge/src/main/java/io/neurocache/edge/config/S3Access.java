@@ -1,5 +1,7 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
+
 /**
  * The region and credentials of a private S3-compatible bucket.
  *
@@ -9,14 +11,11 @@ package io.neurocache.edge.config;
  * @param sessionToken for temporary credentials; otherwise empty
  */
 public record S3Access(String region, String accessKey, String secretKey, String sessionToken) {
-    /** Checks that region and keys can be part of a header field. */
     public S3Access {
-        if (!isWord(region)) {
-            throw new IllegalArgumentException("the region must be a name such as eu-central-1");
-        }
-        if (!isWord(accessKey) || !isWord(secretKey)) {
-            throw new IllegalArgumentException("the S3 credentials are incomplete or malformed");
-        }
+        Check.argument(isWord(region), "the region must be a name such as eu-central-1");
+        Check.argument(
+                isWord(accessKey) && isWord(secretKey),
+                "the S3 credentials are incomplete or malformed");
         if (!sessionToken.isEmpty() && !isWord(sessionToken)) {
             throw new IllegalArgumentException("the S3 session token is malformed");
         }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import java.util.List;
 import java.util.Objects;
 
@@ -16,9 +17,7 @@ public record Site(
     public Site {
         hosts = List.copyOf(hosts);
         rules = List.copyOf(rules);
-        if (hosts.isEmpty() || rules.isEmpty()) {
-            throw new IllegalArgumentException("a site must have a host and a route");
-        }
+        Check.argument(!hosts.isEmpty() && !rules.isEmpty(), "a site must have a host and a route");
     }
 
     /** Creates a site for all clients. */

@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -62,9 +63,7 @@ public final class Units {
 
     /** Parses a non-negative integer. */
     public static long parseCount(String text) {
-        if (text.isEmpty() || digits(text) != text.length()) {
-            throw new IllegalArgumentException("must be a whole number");
-        }
+        Check.argument(!text.isEmpty() && digits(text) == text.length(), "must be a whole number");
         return product(text, text.length(), 1);
     }
 
@@ -112,9 +111,7 @@ public final class Units {
     }
 
     private static long product(String text, int digits, long factor) {
-        if (digits > MAX_DIGITS) {
-            throw new IllegalArgumentException("too large");
-        }
+        Check.argument(digits <= MAX_DIGITS, "too large");
         try {
             return Math.multiplyExact(Long.parseLong(text.substring(0, digits)), factor);
         } catch (ArithmeticException e) {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.glob;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.glob.GlobAutomaton.Spelling;
 import io.neurocache.edge.http.UrlPath;
 import java.util.List;
@@ -84,9 +85,7 @@ public final class Glob {
             String source,
             UnaryOperator<List<GlobElement>> parser,
             Spelling spelling) {
-        if (pattern.isEmpty()) {
-            throw new IllegalArgumentException("a pattern must not be empty");
-        }
+        Check.argument(!pattern.isEmpty(), "a pattern must not be empty");
         if (pattern.length() > MAX_PATTERN_CHARS) {
             throw new IllegalArgumentException(
                     "a pattern may have at most " + MAX_PATTERN_CHARS + " characters");

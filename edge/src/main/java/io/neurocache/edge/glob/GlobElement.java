@@ -48,18 +48,13 @@ sealed interface GlobElement {
     /** Any number of characters. */
     enum Star implements GlobElement {
         /** Within one segment. */
-        SEGMENT {
-            @Override
-            public boolean accepts(int character) {
-                return character != '/';
-            }
-        },
+        SEGMENT,
         /** Across segments. */
-        ANY {
-            @Override
-            public boolean accepts(int character) {
-                return true;
-            }
+        ANY;
+
+        @Override
+        public boolean accepts(int character) {
+            return this == ANY || character != '/';
         }
     }
 

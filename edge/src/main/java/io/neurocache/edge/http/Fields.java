@@ -1,5 +1,6 @@
 package io.neurocache.edge.http;
 
+import io.neurocache.base.Check;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,9 +33,7 @@ public final class Fields {
 
     /** Creates fields from names and values, alternating. */
     public static Fields of(String... namesAndValues) {
-        if (namesAndValues.length % 2 != 0) {
-            throw new IllegalArgumentException("each name needs a value");
-        }
+        Check.argument(namesAndValues.length % 2 == 0, "each name needs a value");
         return new Fields(namesAndValues.clone(), namesAndValues.length / 2);
     }
 

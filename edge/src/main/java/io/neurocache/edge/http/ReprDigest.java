@@ -18,7 +18,6 @@ public record ReprDigest(String base64) {
     private static final String ALGORITHM = "sha-256";
     private static final int HASH_BYTES = 32;
 
-    /** Requires 32 bytes in canonical Base64. */
     public ReprDigest {
         byte[] hash = decoded(base64);
         if (hash == null || !Base64.getEncoder().encodeToString(hash).equals(base64)) {

@@ -1,5 +1,7 @@
 package io.neurocache.edge.http;
 
+import io.neurocache.base.Check;
+
 /**
  * The head of a response.
  *
@@ -8,11 +10,8 @@ package io.neurocache.edge.http;
  */
 public record ResponseHead(int status, Fields fields) {
 
-    /** Requires a status with three digits. */
     public ResponseHead {
-        if (status < 100 || status > 999) {
-            throw new IllegalArgumentException("the status must have three digits");
-        }
+        Check.argument(status >= 100 && status <= 999, "the status must have three digits");
     }
 
     public ResponseHead withFields(Fields otherFields) {

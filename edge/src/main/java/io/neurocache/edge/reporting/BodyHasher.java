@@ -2,7 +2,11 @@ package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.http.BodyDigest;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.slab.Slab;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.zip.CRC32C;
 
 /**
@@ -12,7 +16,8 @@ final class BodyHasher implements AutoCloseable {
     /** Hashed in 1 to 2 ms, so that closing the reporter is not delayed. */
     private static final int STEP_BYTES = 1 << 20;
 
-    private final ReportableObjects reportableObjects;
+    private final ResponseStore store;
+    private final InstantSource clock;
     private final String key;
     private final long handle;
     private final BodyDigest digest = new BodyDigest();
@@ -22,26 +27,30 @@ final class BodyHasher implements AutoCloseable {
     private long left;
 
     /** Creates a hasher. Takes over the caller's reference. */
-    BodyHasher(ReportableObjects reportableObjects, String key, long handle) {
-        this.reportableObjects = reportableObjects;
+    BodyHasher(ResponseStore store, InstantSource clock, String key, long handle) {
+        this.store = store;
+        this.clock = clock;
         this.key = key;
         this.handle = handle;
-        this.left = reportableObjects.size(handle);
+        this.left = store.bodyLength(handle);
     }
 
     /** Returns whether the object can still be found by its key. */
     boolean isCurrent() {
-        return reportableObjects.isCurrent(handle);
+        return store.isCurrent(handle);
     }
 
-    /** Returns whether the whole body has been read. */
-    boolean isWhole() {
-        return left == 0;
+    /** Returns the number of bytes that have not been read. */
+    long left() {
+        return left;
     }
 
     /** Reads the next bytes and returns their number. */
     int step() {
-        ByteBuffer bytes = reportableObjects.piece(handle, piece).position(offset);
+        Slab slab = store.slab();
+        ByteBuffer bytes =
+                slab.buffer(slab.extentOffset(handle, piece), slab.extentLength(handle, piece))
+                        .position(offset);
         int length = (int) Math.min(left, Math.min(STEP_BYTES, bytes.remaining()));
         digest.update(bytes.limit(offset + length));
         crc.update(bytes.position(offset));
@@ -56,17 +65,22 @@ final class BodyHasher implements AutoCloseable {
 
     /** Adds the object to a batch after all of it has been read, or removes it if it is damaged. */
     void placeIn(Batch batch) {
-        if (reportableObjects.isIntact(handle, (int) crc.getValue())) {
-            long size = reportableObjects.size(handle);
+        StoredHead head = store.head(handle);
+        if ((head != null && store.checksum(handle, head) == (int) crc.getValue())
+                || store.verify(handle)) {
+            long seconds = clock.millis() / 1000;
+            long expires =
+                    head == null
+                            ? 0
+                            : Math.max(0, seconds + head.freshness().ttlSeconds(seconds * 1000));
             batch.place(
                     key,
-                    new ObjectCatalog.Content(
-                            size, digest.finish(), reportableObjects.expires(handle)));
+                    new ObjectCatalog.Content(store.bodyLength(handle), digest.finish(), expires));
         }
     }
 
     @Override
     public void close() {
-        reportableObjects.release(handle);
+        store.slab().release(handle);
     }
 }

@@ -1,12 +1,8 @@
 package io.neurocache.edge.reporting;
 
 import java.util.Collection;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /**
  * Keys whose object was added or removed since the last report. A key means "look again": the
@@ -25,71 +21,43 @@ final class ChangedKeys {
     /** The limit that matters if keys are long. */
     static final long MAX_CHARS = 2L << 20;
 
-    private final int maxKeys;
-    private final Set<String> keys = ConcurrentHashMap.newKeySet();
+    /** The oldest first. */
+    private final SequencedSet<String> keys = new LinkedHashSet<>();
 
-    /** The same keys, oldest first. */
-    private final Queue<String> queue = new ConcurrentLinkedQueue<>();
-
-    private final AtomicLong count = new AtomicLong();
-    private final AtomicLong chars = new AtomicLong();
-    private final AtomicBoolean overflowed = new AtomicBoolean();
-
-    ChangedKeys() {
-        this(MAX_KEYS);
-    }
-
-    ChangedKeys(int maxKeys) {
-        this.maxKeys = maxKeys;
-    }
+    private long chars;
+    private boolean hasOverflowed;
 
     /** Records that the object of a key was added or removed. */
-    void note(String key) {
-        if (!keys.add(key)) {
-            return;
-        }
-        // Both sums may differ from the set for a moment, by the threads that are in this method.
-        boolean isOneTooMany = count.incrementAndGet() > maxKeys;
-        boolean isTooLong = chars.addAndGet(key.length()) > MAX_CHARS;
-        if (isOneTooMany || isTooLong) {
-            overflowed.set(true);
-            forget(key);
-        } else {
-            queue.add(key);
+    synchronized void note(String key) {
+        if (keys.size() == MAX_KEYS || chars + key.length() > MAX_CHARS) {
+            hasOverflowed |= !keys.contains(key);
+        } else if (keys.add(key)) {
+            chars += key.length();
         }
     }
 
-    /** Removes a key. Called by the thread that added it or, once it is queued, by the taker. */
-    private void forget(String key) {
-        keys.remove(key);
-        count.decrementAndGet();
-        chars.addAndGet(-key.length());
-    }
-
-    long size() {
-        return count.get();
+    synchronized long size() {
+        return keys.size();
     }
 
     /** Takes up to a number of keys, the oldest first. */
-    void take(int atMost, Collection<String> taken) {
-        for (int n = 0; n < atMost; n++) {
-            String key = queue.poll();
-            if (key == null) {
-                return;
-            }
-            // Not earlier: a change before the poll would then be neither queued nor looked up.
-            forget(key);
+    synchronized void take(int atMost, Collection<String> taken) {
+        for (int n = 0; n < atMost && !keys.isEmpty(); n++) {
+            String key = keys.removeFirst();
+            chars -= key.length();
             taken.add(key);
         }
     }
 
     /** Requests a comparison of all objects, as if keys had been dropped. */
-    void overflow() {
-        overflowed.set(true);
+    synchronized void overflow() {
+        hasOverflowed = true;
     }
 
     /** Returns whether keys were dropped since the last call. */
-    boolean takeOverflow() {
-        return overflowed.get() && overflowed.getAndSet(false);
+    synchronized boolean takeOverflow() {
+        boolean had = hasOverflowed;
+        hasOverflowed = false;
+        return had;
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.edge.reporting;
 
 import io.neurocache.edge.coherence.ObjectCatalog;
-import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -135,27 +134,20 @@ final class PlacementReporter {
     }
 
     private void lookUp(String key) {
-        long handle = link.objects().acquire(key);
-        if (handle == Slab.NONE) {
-            reportRemoved(key);
-            return;
-        }
-        if (link.objects().size(handle) > LARGE_BYTES) {
-            link.objects().release(handle);
-            if (large.size() < MAX_LARGE
-                    && (key.length() <= SHORT_KEY_CHARS
-                            || large.size() < MAX_LARGE_WITH_LONG_KEYS)) {
+        try (BodyHasher body = link.objects().hash(key)) {
+            if (body == null) {
+                reportRemoved(key);
+            } else if (body.left() <= LARGE_BYTES) {
+                while (body.left() > 0) {
+                    smallLimiter.take(body.step());
+                }
+                body.placeIn(batch);
+            } else if (large.size()
+                    < (key.length() <= SHORT_KEY_CHARS ? MAX_LARGE : MAX_LARGE_WITH_LONG_KEYS)) {
                 large.add(key);
             } else {
                 link.changed().note(key);
             }
-            return;
-        }
-        try (BodyHasher whole = new BodyHasher(link.objects(), key, handle)) {
-            while (!whole.isWhole()) {
-                smallLimiter.take(whole.step());
-            }
-            whole.placeIn(batch);
         }
     }
 
@@ -172,16 +164,14 @@ final class PlacementReporter {
         BodyHasher running = bodyHasher;
         if (running == null) {
             String key = large.removeFirst();
-            long handle = link.objects().acquire(key);
-            if (handle == Slab.NONE) {
+            bodyHasher = link.objects().hash(key);
+            if (bodyHasher == null) {
                 reportRemoved(key);
-            } else {
-                bodyHasher = new BodyHasher(link.objects(), key, handle);
             }
         } else if (!running.isCurrent()) {
             // Its key has been recorded again for that.
             close();
-        } else if (running.isWhole()) {
+        } else if (running.left() == 0) {
             running.placeIn(batch);
             close();
         } else {

@@ -6,9 +6,9 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredKey;
 import io.neurocache.slab.Slab;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class ReportableObjects {
     }
 
     /** Finds an object. Returns a handle with a reference or {@link Slab#NONE}. */
-    long acquire(String key) {
+    private long acquire(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.ISO_8859_1);
         if (bytes.length == 0 || bytes.length > Slab.MAX_KEY_BYTES) {
             return Slab.NONE;
@@ -50,9 +50,15 @@ final class ReportableObjects {
         if (handle == Slab.NONE) {
             return -1;
         }
-        long size = size(handle);
-        release(handle);
+        long size = store.bodyLength(handle);
+        slab.release(handle);
         return size;
+    }
+
+    /** Starts to hash an object; null if there is none. */
+    @Nullable BodyHasher hash(String key) {
+        long handle = acquire(key);
+        return handle == Slab.NONE ? null : new BodyHasher(store, clock, key, handle);
     }
 
     private boolean isHeld(String key, long handle) {
@@ -87,63 +93,16 @@ final class ReportableObjects {
         return key;
     }
 
-    /** Like {@link Slab#visit}, but visits only reportable objects. */
-    int visit(int from, int count, Visitor visitor) {
+    /** Like {@link Slab#visit}, but with the key and size of reportable objects only. */
+    int visit(int from, int count, ObjLongConsumer<String> visitor) {
         return slab.visit(
                 from,
                 count,
                 handle -> {
                     String key = key(handle);
                     if (key != null && isHeld(key, handle)) {
-                        visitor.visit(key, store.bodyLength(handle));
+                        visitor.accept(key, store.bodyLength(handle));
                     }
                 });
-    }
-
-    interface Visitor {
-        /**
-         * Receives an object.
-         *
-         * @param size of its body in bytes
-         */
-        void visit(String key, long size);
-    }
-
-    /** Returns whether a referenced object can still be found by its key. */
-    boolean isCurrent(long handle) {
-        return store.isCurrent(handle);
-    }
-
-    /** Returns whether a body has its first checksum. If not, the object is verified in full. */
-    boolean isIntact(long handle, int actualChecksum) {
-        StoredHead head = StoredHead.read(slab.meta(handle));
-        return (head != null && store.checksum(handle, head) == actualChecksum)
-                || store.verify(handle);
-    }
-
-    /** Returns the length of a referenced object's body in bytes. */
-    long size(long handle) {
-        return store.bodyLength(handle);
-    }
-
-    /** Returns when a referenced object becomes stale, in seconds since 1970; not negative. */
-    long expires(long handle) {
-        StoredHead head = StoredHead.read(slab.meta(handle));
-        long now = clock.millis();
-        return head == null
-                ? 0
-                : Math.max(0, now / 1000 + head.freshness().ttlSeconds(now / 1000 * 1000));
-    }
-
-    /**
-     * Returns a piece of a body that is not empty. Valid while the reference is held. The last one
-     * may be longer than the body.
-     */
-    ByteBuffer piece(long handle, int i) {
-        return slab.buffer(slab.extentOffset(handle, i), slab.extentLength(handle, i));
-    }
-
-    void release(long handle) {
-        slab.release(handle);
     }
 }

@@ -90,7 +90,6 @@ public record Freshness(
         }
     }
 
-    /** Requires that ages and lifetimes are not negative. */
     public Freshness {
         if (correctedInitialAgeMillis < 0 || freshnessLifetimeMillis < 0) {
             throw new IllegalArgumentException("ages and lifetimes must not be negative");

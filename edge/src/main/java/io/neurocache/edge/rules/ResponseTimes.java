@@ -1,5 +1,7 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.base.Check;
+
 /**
  * The two times from which RFC 9111 §4.2.3 computes the age of a response.
  *
@@ -8,10 +10,9 @@ package io.neurocache.edge.rules;
  */
 public record ResponseTimes(long requestTimeMillis, long responseTimeMillis) {
 
-    /** Requires that the response is not older than its request. */
     public ResponseTimes {
-        if (responseTimeMillis < requestTimeMillis) {
-            throw new IllegalArgumentException("the response must not precede its request");
-        }
+        Check.argument(
+                responseTimeMillis >= requestTimeMillis,
+                "the response must not precede its request");
     }
 }

@@ -1,5 +1,7 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.base.Check;
+
 /**
  * The operator's settings for using stored responses.
  *
@@ -20,11 +22,10 @@ public record ReusePolicy(
      */
     public static final ReusePolicy DEFAULT = new ReusePolicy(0, 0, ClientDirectives.HONOR);
 
-    /** Requires that the durations are not negative. */
     public ReusePolicy {
-        if (staleIfErrorSeconds < 0 || staleIfUnreachableSeconds < 0) {
-            throw new IllegalArgumentException("the duration must not be negative");
-        }
+        Check.argument(
+                staleIfErrorSeconds >= 0 && staleIfUnreachableSeconds >= 0,
+                "the duration must not be negative");
     }
 
     /** Whether request directives are honored. */

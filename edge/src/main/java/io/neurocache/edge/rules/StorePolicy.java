@@ -54,7 +54,6 @@ public record StorePolicy(
                     Map.of(),
                     0);
 
-    /** Requires that the lifetimes are not negative. */
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);
         if (ttlSeconds < ESTIMATED || errorTtlMillis < 0 || staleWhileRevalidateSeconds < 0) {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.http.Fields;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -137,9 +138,8 @@ public record VariantSet(List<Variant> variants) {
     }
 
     private static void encode(String text, ByteBuffer buffer) {
-        if (text.length() > MAX_TEXT_BYTES) {
-            throw new IllegalArgumentException("the name or value of a variant is too long");
-        }
+        Check.argument(
+                text.length() <= MAX_TEXT_BYTES, "the name or value of a variant is too long");
         buffer.putShort((short) text.length());
         buffer.put(text.getBytes(StandardCharsets.ISO_8859_1));
     }

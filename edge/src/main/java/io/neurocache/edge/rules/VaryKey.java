@@ -1,5 +1,6 @@
 package io.neurocache.edge.rules;
 
+import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
@@ -48,9 +49,7 @@ public record VaryKey(List<String> names, List<String> values) {
     public VaryKey {
         names = List.copyOf(names);
         values = List.copyOf(values);
-        if (names.size() != values.size()) {
-            throw new IllegalArgumentException("each name needs a value");
-        }
+        Check.argument(names.size() == values.size(), "each name needs a value");
     }
 
     /** Returns whether Vary can be used as a key: it has no star and not too many names. */
@@ -76,9 +75,7 @@ public record VaryKey(List<String> names, List<String> values) {
         if (nominated.isEmpty()) {
             return ANY;
         }
-        if (!isUsable(nominated)) {
-            throw new IllegalArgumentException("this Vary cannot be used as a key");
-        }
+        Check.argument(isUsable(nominated), "this Vary cannot be used as a key");
         List<String> names = List.copyOf(nominated);
         return new VaryKey(names, valuesOf(names, request));
     }

@@ -292,7 +292,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             remaining -= bytes;
         }
         bodyBytes += bytes;
-        serverContext.counters.sent(bytes);
+        serverContext.counters.bodyBytesSent.add(bytes);
         sendData(data, remaining == 0);
     }
 

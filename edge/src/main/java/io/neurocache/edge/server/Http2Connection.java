@@ -67,8 +67,9 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     private static final int NO_SHUTDOWN_TIMEOUT = -1;
 
     final FlushConsolidator flush;
+    final StreamInput.Connection streams;
     private final ServerContext serverContext;
-    private final StreamInput.Connection streams;
+
     private final Http2FrameCodec codec;
     private final Channel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::checkIdle);
@@ -127,10 +128,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void opened(Http2StreamChannel stream) {
         stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, false);
-        stream.pipeline()
-                .addLast(
-                        new Http2RequestStream.Input(
-                                streams, new Http2RequestStream(stream, this)));
+        stream.pipeline().addLast(new Http2RequestStream(stream, this));
     }
 
     /** Called for each DATA frame of a response. */

@@ -26,8 +26,8 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import java.io.IOException;
 
-/** One HTTP/2 stream: writes its frames, and receives them in {@link Input}. */
-final class Http2RequestStream implements StreamOutput {
+/** Receives and writes the frames of one HTTP/2 stream. */
+final class Http2RequestStream extends ChannelInboundHandlerAdapter implements StreamOutput {
     private static final AsciiString[] STATUSES = new AsciiString[600];
 
     static {
@@ -41,12 +41,14 @@ final class Http2RequestStream implements StreamOutput {
 
     private final Http2StreamChannel channel;
     private final Http2Connection connection;
+    private final StreamInput input;
     private int windowBytes = Http2Connection.STREAM_WINDOW_BYTES;
     private long consumedBytes;
 
     Http2RequestStream(Http2StreamChannel channel, Http2Connection connection) {
         this.channel = channel;
         this.connection = connection;
+        this.input = new StreamInput(connection.streams, this);
     }
 
     @Override
@@ -116,11 +118,6 @@ final class Http2RequestStream implements StreamOutput {
         flushLater();
     }
 
-    /** Drops what the stream has queued, for which no client is charged once it is closed. */
-    void dropFrames() {
-        connection.dropFrames(channel);
-    }
-
     @Override
     public void reset(End why) {
         if (channel.isActive()) {
@@ -135,82 +132,70 @@ final class Http2RequestStream implements StreamOutput {
             Futures.ignored(
                     channel.writeAndFlush(new DefaultHttp2ResetFrame(error).stream(stream)));
             if (why == End.CANCELLED) {
-                dropFrames();
+                connection.dropFrames(channel);
             }
             Futures.ignored(channel.close());
         }
     }
 
-    /** Receives the frames of one HTTP/2 stream. */
-    static final class Input extends ChannelInboundHandlerAdapter {
-        private final StreamInput input;
-        private final Http2RequestStream output;
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        input.opened();
+    }
 
-        Input(StreamInput.Connection connection, Http2RequestStream output) {
-            this.output = output;
-            this.input = new StreamInput(connection, output);
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext ctx) {
-            input.opened();
-        }
-
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object msg) {
-            switch (msg) {
-                case Http2HeadersFrame frame -> {
-                    input.headers(frame.headers());
-                    if (frame.isEndStream()) {
-                        input.ended();
-                    } else {
-                        input.headRead(false);
-                    }
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object msg) {
+        switch (msg) {
+            case Http2HeadersFrame frame -> {
+                input.headers(frame.headers());
+                if (frame.isEndStream()) {
+                    input.ended();
+                } else {
+                    input.headRead(false);
                 }
-                case Http2DataFrame frame -> {
-                    boolean last = frame.isEndStream();
-                    if (frame.padding() > 0) {
-                        output.consumed(frame.padding());
-                    }
-                    input.data(frame.content());
-                    if (last) {
-                        input.ended();
-                    }
+            }
+            case Http2DataFrame frame -> {
+                boolean last = frame.isEndStream();
+                if (frame.padding() > 0) {
+                    consumed(frame.padding());
                 }
-                default -> ReferenceCountUtil.release(msg);
+                input.data(frame.content());
+                if (last) {
+                    input.ended();
+                }
             }
+            default -> ReferenceCountUtil.release(msg);
         }
+    }
 
-        @Override
-        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-            input.writable();
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        input.writable();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof Http2ResetFrame) {
+            input.cancelled();
+            Futures.ignored(ctx.close());
         }
+        ReferenceCountUtil.release(event);
+    }
 
-        @Override
-        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof Http2ResetFrame) {
-                input.cancelled();
-                Futures.ignored(ctx.close());
-            }
-            ReferenceCountUtil.release(event);
-        }
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        input.closed();
+        // No client is charged for them once the stream is closed.
+        connection.dropFrames(channel);
+    }
 
-        @Override
-        public void channelInactive(ChannelHandlerContext ctx) {
-            input.closed();
-            output.dropFrames();
-        }
-
-        /**
-         * Does nothing for protocol errors: the codec sends the error code and closes the channel.
-         */
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            switch (cause) {
-                case Http2Exception _ -> input.rejected();
-                case IOException _ -> Futures.ignored(ctx.close());
-                default -> input.failed(cause);
-            }
+    /** Does nothing for protocol errors: the codec sends the error code and closes the channel. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        switch (cause) {
+            case Http2Exception _ -> input.rejected();
+            case IOException _ -> Futures.ignored(ctx.close());
+            default -> input.failed(cause);
         }
     }
 }

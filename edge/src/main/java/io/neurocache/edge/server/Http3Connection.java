@@ -101,7 +101,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     activeStreams--;
                     credit.closed(stream.streamId());
                 });
-        stream.pipeline().addLast(new Http3RequestStream.Input(streams, stream, buffers));
+        stream.pipeline().addLast(new Http3RequestStream(streams, stream, buffers));
     }
 
     private void countControlFrame() {
@@ -154,7 +154,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        serverContext.counters.closed();
+        serverContext.counters.connectionsOpen.decrement();
         ctx.fireChannelInactive();
     }
 

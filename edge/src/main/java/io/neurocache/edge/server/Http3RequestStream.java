@@ -24,23 +24,32 @@ import io.netty.util.AsciiString;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
 import io.neurocache.edge.server.limits.InputMeter;
-import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.QuicBuffers;
 import java.io.IOException;
 
-/** One HTTP/3 request stream: writes its frames, and receives them in {@link Input}. */
-final class Http3RequestStream implements StreamOutput {
+/**
+ * Receives and writes the frames of one HTTP/3 request stream.
+ *
+ * <p>Whether a request has a body is known only after its head, because the end of the stream is a
+ * separate event. The handler is called when the read that delivered the head is complete.
+ */
+final class Http3RequestStream extends Http3RequestStreamInboundHandler implements StreamOutput {
     /** The size of the hash table that Netty keeps beside the field list. It is not used here. */
     private static final int BUCKETS = 2;
 
     private final QuicStreamChannel channel;
     private final FlushConsolidator flush;
     private final QuicBuffers buffers;
+    private final FrequencyLimit waste;
+    private final StreamInput input;
 
-    Http3RequestStream(QuicStreamChannel channel, Share share, QuicBuffers buffers) {
+    Http3RequestStream(
+            StreamInput.Connection connection, QuicStreamChannel channel, QuicBuffers buffers) {
         this.channel = channel;
         this.buffers = buffers;
-        this.flush = new FlushConsolidator(channel, share);
+        this.flush = new FlushConsolidator(channel, connection.share());
+        this.waste = connection.waste();
+        this.input = new StreamInput(connection, this);
     }
 
     @Override
@@ -129,140 +138,117 @@ final class Http3RequestStream implements StreamOutput {
         }
     }
 
-    /**
-     * Receives the frames of one HTTP/3 request stream.
-     *
-     * <p>Whether a request has a body is known only after its head, because the end of the stream
-     * is a separate event. The handler is called when the read that delivered the head is complete.
-     */
-    static final class Input extends Http3RequestStreamInboundHandler {
-        private final StreamInput input;
-        private final QuicStreamChannel channel;
-        private final FrequencyLimit waste;
-        private final QuicBuffers buffers;
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        input.opened();
+        var meter = new InputMeter();
+        ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(meter);
+        ctx.pipeline().addFirst(new RawBytes(meter));
+    }
 
-        Input(StreamInput.Connection connection, QuicStreamChannel channel, QuicBuffers buffers) {
-            this.channel = channel;
-            this.waste = connection.waste();
-            this.buffers = buffers;
-            this.input =
-                    new StreamInput(
-                            connection,
-                            new Http3RequestStream(channel, connection.share(), buffers));
+    /** Sees the bytes of the stream as they leave and enter the QUIC library. */
+    private final class RawBytes extends ChannelDuplexHandler {
+        private final InputMeter meter;
+        private long takenBytes;
+
+        RawBytes(InputMeter meter) {
+            this.meter = meter;
         }
 
         @Override
-        public void handlerAdded(ChannelHandlerContext ctx) {
-            input.opened();
-            var meter = new InputMeter();
-            ctx.pipeline().get(ByteToMessageDecoder.class).setCumulator(meter);
-            ctx.pipeline().addFirst(new RawBytes(meter));
-        }
-
-        /** Sees the bytes of the stream as they leave and enter the QUIC library. */
-        private final class RawBytes extends ChannelDuplexHandler {
-            private final InputMeter meter;
-            private long takenBytes;
-
-            RawBytes(InputMeter meter) {
-                this.meter = meter;
-            }
-
-            @Override
-            public void channelRead(ChannelHandlerContext ctx, Object message) {
-                buffers.read(bytes(message));
-                ctx.fireChannelRead(message);
-                meter.settle();
-                input.share.measured(meter.bytes());
-            }
-
-            @Override
-            public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-                int bytes = bytes(message);
-                ChannelPromise taken = promise.unvoid();
-                taken.addListener(_ -> {
-                    if (taken.isSuccess()) {
-                        takenBytes += bytes;
-                        buffers.written(bytes);
-                    } else if (takenBytes > 0) {
-                        buffers.canceled(takenBytes);
-                        takenBytes = 0;
-                    }
-                });
-                Futures.ignored(ctx.write(message, taken));
-            }
-
-            private static int bytes(Object message) {
-                return message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-            }
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            buffers.read(bytes(message));
+            ctx.fireChannelRead(message);
+            meter.settle();
+            input.share.measured(meter.bytes());
         }
 
         @Override
-        protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
-            input.headers(frame.headers());
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            int bytes = bytes(message);
+            ChannelPromise taken = promise.unvoid();
+            taken.addListener(_ -> {
+                if (taken.isSuccess()) {
+                    takenBytes += bytes;
+                    buffers.written(bytes);
+                } else if (takenBytes > 0) {
+                    buffers.canceled(takenBytes);
+                    takenBytes = 0;
+                }
+            });
+            Futures.ignored(ctx.write(message, taken));
         }
 
-        @Override
-        protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
-            if (!frame.content().isReadable()) {
-                waste.count(System.nanoTime());
-            }
-            input.data(frame.content());
+        private static int bytes(Object message) {
+            return message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         }
+    }
 
-        @Override
-        protected void channelRead(ChannelHandlerContext ctx, Http3UnknownFrame frame) {
-            frame.release();
+    @Override
+    protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
+        input.headers(frame.headers());
+    }
+
+    @Override
+    protected void channelRead(ChannelHandlerContext ctx, Http3DataFrame frame) {
+        if (!frame.content().isReadable()) {
             waste.count(System.nanoTime());
         }
+        input.data(frame.content());
+    }
 
-        @Override
-        public void channelReadComplete(ChannelHandlerContext ctx) {
-            input.headRead(channel.isInputShutdown());
-            ctx.fireChannelReadComplete();
+    @Override
+    protected void channelRead(ChannelHandlerContext ctx, Http3UnknownFrame frame) {
+        frame.release();
+        waste.count(System.nanoTime());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        input.headRead(channel.isInputShutdown());
+        ctx.fireChannelReadComplete();
+    }
+
+    @Override
+    protected void channelInputClosed(ChannelHandlerContext ctx) {
+        input.ended();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        input.writable();
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (!input.isInputEnded()) {
+            buffers.streamAbandoned();
         }
+        input.cancelled();
+        ctx.fireChannelInactive();
+    }
 
-        @Override
-        protected void channelInputClosed(ChannelHandlerContext ctx) {
-            input.ended();
-        }
+    @Override
+    protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
+        input.cancelled();
+        Futures.ignored(ctx.close());
+    }
 
-        @Override
-        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-            input.writable();
-            ctx.fireChannelWritabilityChanged();
-        }
+    @Override
+    protected void handleHttp3Exception(ChannelHandlerContext ctx, Http3Exception exception) {
+        input.malformed();
+    }
 
-        @Override
-        public void channelInactive(ChannelHandlerContext ctx) {
-            if (!input.isInputEnded()) {
-                buffers.streamAbandoned();
-            }
-            input.cancelled();
-            ctx.fireChannelInactive();
-        }
-
-        @Override
-        protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof QuicException || cause instanceof Http3Exception) {
+            super.exceptionCaught(ctx, cause);
+        } else if (cause instanceof IOException) {
             input.cancelled();
             Futures.ignored(ctx.close());
-        }
-
-        @Override
-        protected void handleHttp3Exception(ChannelHandlerContext ctx, Http3Exception exception) {
-            input.malformed();
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (cause instanceof QuicException || cause instanceof Http3Exception) {
-                super.exceptionCaught(ctx, cause);
-            } else if (cause instanceof IOException) {
-                input.cancelled();
-                Futures.ignored(ctx.close());
-            } else {
-                input.failed(cause);
-            }
+        } else {
+            input.failed(cause);
         }
     }
 }

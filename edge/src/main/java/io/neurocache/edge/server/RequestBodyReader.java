@@ -174,7 +174,7 @@ final class RequestBodyReader {
     void data(ByteBuf data) {
         int bytes = data.readableBytes();
         receivedBytes += bytes;
-        counters.received(bytes);
+        counters.bodyBytesReceived.add(bytes);
         if (rate != null) {
             rate.received(bytes);
         }

@@ -69,7 +69,7 @@ final class TcpGuard extends ChannelDuplexHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        serverContext.counters.closed();
+        serverContext.counters.connectionsOpen.decrement();
         serverContext.sweeper(ctx.channel().eventLoop()).remove(deadlineCheck);
         ctx.fireChannelInactive();
     }

@@ -25,23 +25,15 @@ public final class ObjectWriter {
     private final byte @Nullable [] meta;
     private final long length;
 
-    ObjectWriter(ResponseStore store, byte[] key, byte[] meta, long length) {
+    ObjectWriter(ResponseStore store, byte[] key, byte @Nullable [] meta, long length) {
         this.store = store;
         this.slab = store.slab();
         this.meta = meta;
         this.length = length;
         this.writer =
-                length == UNKNOWN_LENGTH
-                        ? slab.writer(key, UNKNOWN_LENGTH)
+                meta == null || length == UNKNOWN_LENGTH
+                        ? slab.writer(key, length)
                         : slab.writer(key, meta, length);
-    }
-
-    ObjectWriter(ResponseStore store, byte[] key, long expectedLength) {
-        this.store = store;
-        this.slab = store.slab();
-        this.meta = null;
-        this.length = UNKNOWN_LENGTH;
-        this.writer = slab.writer(key, expectedLength);
     }
 
     /** Returns the unfinished object, or {@link Slab#NONE} if there was no space to start it. */

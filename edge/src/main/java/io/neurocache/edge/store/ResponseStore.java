@@ -246,7 +246,7 @@ public final class ResponseStore implements AutoCloseable {
      * @param expectedLength of the body in bytes, a hint; or {@link ObjectWriter#UNKNOWN_LENGTH}
      */
     public ObjectWriter headlessWriter(byte[] key, long expectedLength) {
-        return new ObjectWriter(this, key, expectedLength);
+        return new ObjectWriter(this, key, null, expectedLength);
     }
 
     /** Returns whether an object of this size can be stored. */

@@ -15,7 +15,6 @@ import java.util.Base64;
 public record KeyFingerprint(String sha256) {
     private static final int HASH_BYTES = 32;
 
-    /** Requires 32 bytes in canonical Base64. */
     public KeyFingerprint {
         byte[] hash = decoded(sha256);
         if (hash.length != HASH_BYTES || !Base64.getEncoder().encodeToString(hash).equals(sha256)) {

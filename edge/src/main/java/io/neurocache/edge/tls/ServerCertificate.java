@@ -1,5 +1,6 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.Check;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -20,9 +21,7 @@ public record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
 
     public ServerCertificate {
         chain = List.copyOf(chain);
-        if (chain.isEmpty()) {
-            throw new IllegalArgumentException("the chain must contain the server certificate");
-        }
+        Check.argument(!chain.isEmpty(), "the chain must contain the server certificate");
     }
 
     /** Returns the server certificate. */

@@ -101,9 +101,6 @@ public record PeerSet(
      * input bit affects every output bit with a probability of one half.
      */
     private static long weight(long name, int member) {
-        long z = name + member * 0x9e3779b97f4a7c15L;
-        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-        return z ^ (z >>> 31);
+        return NameHashes.mixed(name + member * 0x9e3779b97f4a7c15L);
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -14,7 +13,6 @@ import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +55,7 @@ final class PeerUpstream implements Upstream {
         call.selector.counters.peerCalls.increment();
         RequestHead part = UpstreamRequestBuilder.withRange(peerRequest, request.fields());
         Attempt attempt = new Attempt(listener);
-        attempt.delegate = call.selector.peers.fetch(call.loop, peer.address(), part, attempt);
+        attempt.forwardTo(call.selector.peers.fetch(call.loop, peer.address(), part, attempt));
         return attempt;
     }
 
@@ -70,43 +68,19 @@ final class PeerUpstream implements Upstream {
      * One request to the peer. Passes the response on to the listener, after verification if it is
      * buffered.
      */
-    private final class Attempt implements OriginListener, BodylessCall {
+    private final class Attempt extends ForwardingCall implements OriginListener {
         private final OriginListener listener;
-        private @Nullable OriginCall delegate;
+
         private @Nullable HeldBody held;
 
         Attempt(OriginListener listener) {
             this.listener = listener;
         }
 
-        private OriginCall delegate() {
-            return Objects.requireNonNull(delegate, "the call has not begun");
-        }
-
-        @Override
-        public void pause() {
-            delegate().pause();
-        }
-
-        @Override
-        public void resume() {
-            delegate().resume();
-        }
-
-        @Override
-        public void waitForClient() {
-            delegate().waitForClient();
-        }
-
-        @Override
-        public String upstream() {
-            return delegate().upstream();
-        }
-
         @Override
         public void cancel() {
             drop();
-            delegate().cancel();
+            super.cancel();
         }
 
         private void drop() {

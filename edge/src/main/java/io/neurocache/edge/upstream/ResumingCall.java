@@ -2,7 +2,6 @@ package io.neurocache.edge.upstream;
 
 import io.netty.buffer.ByteBuf;
 import io.neurocache.base.Check;
-import io.neurocache.edge.client.BodylessCall;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
@@ -12,7 +11,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A response without an entity tag or digest, to another method than GET, or with another status
  * than 200 and 206 cannot be resumed, and its failure ends the call.
  */
-public final class ResumingCall implements BodylessCall {
+public final class ResumingCall extends ForwardingCall {
     /** Preconditions of the client; a request for the rest of a body must not get a 304. */
     private static final List<String> CONDITIONS =
             List.of(
@@ -63,9 +61,6 @@ public final class ResumingCall implements BodylessCall {
     /** The failure of the first upstream that had started the body. */
     private @Nullable OriginFailure interruption;
 
-    private boolean paused;
-    private boolean waitsForClient;
-
     private ResumingCall(List<Upstream> sources, RequestHead request, OriginListener listener) {
         this.sources = sources.iterator();
         this.request = request;
@@ -90,21 +85,14 @@ public final class ResumingCall implements BodylessCall {
     private void ask(Upstream source, RequestHead what) {
         Attempt attempt = new Attempt(source, what);
         current = attempt;
-        OriginCall call = source.start(what, attempt);
-        attempt.call = call;
-        if (paused) {
-            call.pause();
-        }
-        if (waitsForClient) {
-            call.waitForClient();
-        }
+        forwardTo(source.start(what, attempt));
     }
 
     /**
      * Requests the missing part from the next upstream, or fails the call if all have been tried.
      */
     private void next(OriginFailure why) {
-        current = null;
+        drop();
         OriginFailure last = why;
         RequestHead what = position > from() ? rest() : request;
         while (sources.hasNext()) {
@@ -120,7 +108,7 @@ public final class ResumingCall implements BodylessCall {
                                 "cannot send the request: " + rejected.getMessage());
             }
         }
-        current = null;
+        drop();
         listener.failed(interruption == null ? last : notContinued(interruption, last));
     }
 
@@ -166,61 +154,34 @@ public final class ResumingCall implements BodylessCall {
             if (known != null && known.isIdentified()) {
                 next(failure);
             } else {
-                current = null;
+                drop();
                 listener.failed(failure);
             }
         }
     }
 
     private void complete(Fields trailers) {
-        current = null;
+        drop();
         listener.end(trailers);
     }
 
     @Override
-    public void pause() {
-        paused = true;
-        withCall(OriginCall::pause);
-    }
-
-    @Override
-    public void resume() {
-        paused = false;
-        withCall(OriginCall::resume);
-    }
-
-    @Override
-    public void waitForClient() {
-        waitsForClient = true;
-        withCall(OriginCall::waitForClient);
-    }
-
-    private void withCall(Consumer<OriginCall> action) {
-        if (current != null && current.call != null) {
-            action.accept(current.call);
-        }
-    }
-
-    @Override
-    public String upstream() {
-        Attempt busy = current;
-        return busy == null || busy.call == null ? "" : busy.call.upstream();
-    }
-
-    @Override
     public void cancel() {
-        Attempt busy = current;
         current = null;
-        if (busy != null) {
-            busy.cancel();
-        }
+        super.cancel();
+        forwardTo(null);
+    }
+
+    /** Ignores the current attempt from now on. */
+    private void drop() {
+        current = null;
+        forwardTo(null);
     }
 
     /** One attempt at an upstream. Events after its end are ignored. */
     private final class Attempt implements OriginListener {
         private final Upstream source;
         private final RequestHead sent;
-        private @Nullable OriginCall call;
 
         Attempt(Upstream source, RequestHead sent) {
             this.source = source;
@@ -231,15 +192,9 @@ public final class ResumingCall implements BodylessCall {
             return current == this;
         }
 
-        void cancel() {
-            if (call != null) {
-                call.cancel();
-            }
-        }
-
         /** Aborts an attempt whose response is not acceptable. */
         private void reject(Kind kind, String detail) {
-            cancel();
+            ResumingCall.super.cancel();
             sourceFailed(new OriginFailure(kind, source.name(), detail));
         }
 

@@ -1,8 +1,6 @@
 package io.neurocache.edge.upstream;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.client.BodylessCall;
-import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * any      -- cancel -----------------------------> OVER
  * </pre>
  */
-public final class UpstreamCall implements BodylessCall {
+public final class UpstreamCall extends ForwardingCall {
     /**
      * Raft replies in about 30 µs. After this timeout a page is fetched without knowing its
      * holders. Any other key may have an upload.
@@ -35,11 +33,11 @@ public final class UpstreamCall implements BodylessCall {
     final EventLoop loop;
     final FetchRequest request;
     private final DigestVerifier listener;
-    private @Nullable OriginCall call;
+
     private @Nullable PeerResponseInfo peerInfo;
     private boolean isLocated;
     private boolean isForUpload;
-    private boolean paused;
+
     private boolean over;
 
     UpstreamCall(
@@ -121,11 +119,7 @@ public final class UpstreamCall implements BodylessCall {
         RequestHead toPeers = request.toPeers();
         RequestHead first = toPeers == null ? request.toOrigin() : toPeers;
         try {
-            OriginCall started = ResumingCall.start(sources, first, listener);
-            call = started;
-            if (paused) {
-                started.pause();
-            }
+            forwardTo(ResumingCall.start(sources, first, listener));
         } catch (IllegalArgumentException rejected) {
             over = true;
             listener.failed(
@@ -137,38 +131,8 @@ public final class UpstreamCall implements BodylessCall {
     }
 
     @Override
-    public void pause() {
-        paused = true;
-        if (call != null) {
-            call.pause();
-        }
-    }
-
-    @Override
-    public void resume() {
-        paused = false;
-        if (call != null) {
-            call.resume();
-        }
-    }
-
-    @Override
-    public void waitForClient() {
-        if (call != null) {
-            call.waitForClient();
-        }
-    }
-
-    @Override
-    public String upstream() {
-        return call == null ? "" : call.upstream();
-    }
-
-    @Override
     public void cancel() {
         over = true;
-        if (call != null) {
-            call.cancel();
-        }
+        super.cancel();
     }
 }

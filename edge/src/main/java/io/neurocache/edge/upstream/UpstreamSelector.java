@@ -14,7 +14,7 @@ import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.environment.EdgeClock;
-import io.neurocache.edge.environment.EdgeEnvironment;
+import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -65,20 +65,14 @@ public final class UpstreamSelector {
     private volatile PeerSet peerSet = PeerSet.ALONE;
     private volatile PeerKey ownKey = PeerKey.NONE;
 
-    public UpstreamSelector(
-            OriginClient origins,
-            PeerClient peers,
-            ObjectCatalog objects,
-            Cluster cluster,
-            EdgeCounters counters,
-            EdgeEnvironment environment) {
-        this.ownId = environment.random().nextInt();
+    public UpstreamSelector(EdgeContext context, OriginClient origins, PeerClient peers) {
+        this.ownId = context.environment().random().nextInt();
         this.origins = origins;
         this.peers = peers;
-        this.objects = objects;
-        this.cluster = cluster;
-        this.counters = counters;
-        this.clock = environment.clock();
+        this.objects = context.catalog();
+        this.cluster = context.cluster();
+        this.counters = context.counters();
+        this.clock = context.clock();
     }
 
     /** Replaces the set of peers. Connections to peers that left close by themselves. */

@@ -147,11 +147,11 @@ class DamagedBodiesIT {
         body = MARK + "a".repeat(LARGE);
         ServerCounters sent = holder.edge().serverCounters();
         var first = request(holder);
-        Await.until(() -> sent.bodyBytesSent() > 100, () -> "no body");
+        Await.until(() -> sent.bodyBytesSent.sum() > 100, () -> "no body");
         damage();
         var second = request(other);
         // The first client can have only the half that the origin has sent.
-        Await.until(() -> sent.bodyBytesSent() > body.length() / 2 + 100, () -> "no peer");
+        Await.until(() -> sent.bodyBytesSent.sum() > body.length() / 2 + 100, () -> "no peer");
 
         rest.complete(null);
 

@@ -439,7 +439,7 @@ class PeersIT {
                             .sendAsync(request, HttpResponse.BodyHandlers.ofString());
             assertTrue(halfway.await(20, TimeUnit.SECONDS), "no request to the origin");
             Await.until(
-                    () -> edge(fetcher).edge().serverCounters().bodyBytesSent() > 1000,
+                    () -> edge(fetcher).edge().serverCounters().bodyBytesSent.sum() > 1000,
                     () -> "the asker gets nothing");
             edge(fetcher).kill();
             dead.countDown();

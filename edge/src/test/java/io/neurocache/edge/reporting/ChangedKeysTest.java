@@ -34,14 +34,14 @@ class ChangedKeysTest {
 
     @Test
     void anOverflowIsReportedOnce() {
-        ChangedKeys keys = new ChangedKeys(3);
-        for (int i = 0; i < 5; i++) {
+        ChangedKeys keys = new ChangedKeys();
+        for (int i = 0; i < ChangedKeys.MAX_KEYS + 2; i++) {
             keys.note("k" + i);
         }
-        assertEquals(3, keys.size());
+        assertEquals(ChangedKeys.MAX_KEYS, keys.size());
         assertTrue(keys.takeOverflow());
         assertFalse(keys.takeOverflow());
-        assertEquals(3, taken(keys, 10).size());
+        assertEquals(ChangedKeys.MAX_KEYS, taken(keys, Integer.MAX_VALUE).size());
         keys.note("k9");
         assertFalse(keys.takeOverflow());
         assertEquals(List.of("k9"), taken(keys, 10));

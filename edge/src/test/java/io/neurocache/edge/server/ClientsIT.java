@@ -219,7 +219,7 @@ final class ClientsIT {
     @Test
     void handlesStreamsOfOneConnectionConcurrently() throws Exception {
         HttpClient client = Transport.TLS_HTTP_2.client();
-        long before = server.server.counters().connectionsTotal();
+        long before = server.server.counters().connectionsTotal.sum();
         client.send(
                 HttpRequest.newBuilder(Transport.TLS_HTTP_2.uri("/")).build(),
                 BodyHandlers.discarding());
@@ -234,7 +234,7 @@ final class ClientsIT {
         for (CompletableFuture<HttpResponse<byte[]>> response : responses) {
             assertArrayEquals(Pattern.of(300_000), response.get().body());
         }
-        assertEquals(1, server.server.counters().connectionsTotal() - before);
+        assertEquals(1, server.server.counters().connectionsTotal.sum() - before);
     }
 
     @Test
@@ -251,7 +251,7 @@ final class ClientsIT {
             own.server.replaceCertificate(second.certificate());
             assertEquals(200, old.send(request, BodyHandlers.discarding()).statusCode());
             assertEquals(200, fresh.send(request, BodyHandlers.discarding()).statusCode());
-            assertEquals(2, own.server.counters().connectionsTotal());
+            assertEquals(2, own.server.counters().connectionsTotal.sum());
         }
     }
 

@@ -168,7 +168,7 @@ final class Http3LimitsIT {
                 AutoCloseable _ = Http3RawClient.connectHalfway(server.secure("/"))) {
             TestServer.await(
                     "its end", () -> server.server.counters().rejected(RejectReason.TOO_SLOW) > 0);
-            assertFalse(server.server.counters().connectionsOpen() > 0);
+            assertFalse(server.server.counters().connectionsOpen.sum() > 0);
         }
     }
 }

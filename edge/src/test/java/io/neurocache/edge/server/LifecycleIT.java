@@ -46,13 +46,14 @@ final class LifecycleIT {
                 clients.add(server.connect().send("GET /held HTTP/1.1\r\nHost: a\r\n\r\n"));
             }
             TestServer.await("1000 requests", () -> server.handler.heldCount() == 1000);
-            assertEquals(1000, server.server.counters().connectionsOpen());
+            assertEquals(1000, server.server.counters().connectionsOpen.sum());
             server.handler.release();
             for (RawClient client : clients) {
                 client.readUntil("released");
                 client.close();
             }
-            TestServer.await("their end", () -> server.server.counters().connectionsOpen() == 0);
+            TestServer.await(
+                    "their end", () -> server.server.counters().connectionsOpen.sum() == 0);
         }
     }
 

@@ -217,7 +217,7 @@ final class ServerNamesIT {
         assertThrows(Exception.class, () -> overQuic(name));
         TestServer.await(
                 "the end of both connections",
-                () -> server.server.counters().connectionsOpen() == 0);
+                () -> server.server.counters().connectionsOpen.sum() == 0);
         assertTrue(server.server.counters().rejected(RejectReason.TLS) >= 2);
     }
 

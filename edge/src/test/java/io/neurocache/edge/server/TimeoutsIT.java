@@ -144,7 +144,7 @@ final class TimeoutsIT {
             long end = System.nanoTime() + SHORT.toNanos();
             TestServer.await("some time to pass", () -> System.nanoTime() > end);
             assertTrue(sender.isAlive(), "20 MB must not fit anywhere");
-            assertTrue(server.server.counters().bodyBytesReceived() < 1 << 20);
+            assertTrue(server.server.counters().bodyBytesReceived.sum() < 1 << 20);
             server.handler.release();
             client.readUntil(Pattern.sum(body) + " " + body.length);
             sender.join();
@@ -232,7 +232,7 @@ final class TimeoutsIT {
         TestServer.await("the end", () -> server.handler.broken.get() == 1);
         server.handler.release();
         TestServer.await(
-                "the connection's end", () -> server.server.counters().connectionsOpen() == 0);
+                "the connection's end", () -> server.server.counters().connectionsOpen.sum() == 0);
     }
 
     @Test

@@ -439,11 +439,12 @@ final class Metrics {
                 "Memory that clients may hold.",
                 s -> s.edge.memory().capacityBytes());
         process.gauge("threads", "JVM threads.", _ -> ProcessStatus.threads());
-        process.gauge("connections", "Open client connections.", s -> s.server.connectionsOpen());
+        process.gauge(
+                "connections", "Open client connections.", s -> s.server.connectionsOpen.sum());
         process.counter(
                 "connections_accepted",
                 "Client connections accepted.",
-                s -> s.server.connectionsTotal());
+                s -> s.server.connectionsTotal.sum());
         process.counter(
                 "http_requests{protocol}",
                 "Requests of visitors, peers and operators.",
@@ -455,11 +456,11 @@ final class Metrics {
         process.counter(
                 "http_received_bytes",
                 "Body bytes received from any client.",
-                s -> s.server.bodyBytesReceived());
+                s -> s.server.bodyBytesReceived.sum());
         process.counter(
                 "http_sent_bytes",
                 "Body bytes sent to any client, also of unfinished responses.",
-                s -> s.server.bodyBytesSent());
+                s -> s.server.bodyBytesSent.sum());
         process.counter(
                 "access_log_dropped",
                 "Lines of the access log dropped because the disk was too slow.",

@@ -12,6 +12,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Signs requests for objects in private S3-compatible buckets (AWS Signature Version 4).
@@ -23,6 +26,7 @@ public final class S3Signer {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
+    private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final String NO_BODY = hex(Sha256.of(""));
 
@@ -47,7 +51,7 @@ public final class S3Signer {
         }
         int query = head.target().indexOf('?');
         String raw = query < 0 ? head.target() : head.target().substring(0, query);
-        String path = encode(decode(raw));
+        String path = encode(ESCAPE.matcher(raw).replaceAll(S3Signer::decode));
         if (!head.isRead() || !isObject(path, bucketPath)) {
             return head.withFields(fields.build());
         }
@@ -115,23 +119,10 @@ public final class S3Signer {
                 + hex(hmac(key, text));
     }
 
-    /** Decodes percent-encoded bytes. Other characters, each one byte, stay as they are. */
-    private static String decode(String path) {
-        StringBuilder decoded = new StringBuilder(path.length());
-        for (int i = 0; i < path.length(); i++) {
-            char c = path.charAt(i);
-            if (c == '%' && i + 2 < path.length() && isHex(path, i + 1) && isHex(path, i + 2)) {
-                decoded.append((char) HexFormat.fromHexDigits(path, i + 1, i + 3));
-                i += 2;
-            } else {
-                decoded.append(c);
-            }
-        }
-        return decoded.toString();
-    }
-
-    private static boolean isHex(String text, int index) {
-        return HexFormat.isHexDigit(text.charAt(index));
+    /** Returns the byte of an escape as one character. */
+    private static String decode(MatchResult escape) {
+        return Matcher.quoteReplacement(
+                Character.toString(HexFormat.fromHexDigits(escape.group(1))));
     }
 
     /** Encodes all bytes except unreserved characters and slashes, as S3 does for signatures. */

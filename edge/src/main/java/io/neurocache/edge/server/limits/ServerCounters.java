@@ -8,10 +8,18 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of a server. Thread-safe; sums are exact while nothing is being counted. */
 public final class ServerCounters {
-    private final LongAdder connectionsOpen = new LongAdder();
-    private final LongAdder connectionsTotal = new LongAdder();
-    private final LongAdder bodyBytesSent = new LongAdder();
-    private final LongAdder bodyBytesReceived = new LongAdder();
+    /** Open connections, TCP and QUIC. */
+    public final LongAdder connectionsOpen = new LongAdder();
+
+    /** Connections accepted since the start. */
+    public final LongAdder connectionsTotal = new LongAdder();
+
+    /** Bytes of response bodies passed to the transport. */
+    public final LongAdder bodyBytesSent = new LongAdder();
+
+    /** Bytes of request bodies. */
+    public final LongAdder bodyBytesReceived = new LongAdder();
+
     private final Map<HttpVersion, LongAdder> requests = new EnumMap<>(HttpVersion.class);
     private final Map<RejectReason, LongAdder> rejected = new EnumMap<>(RejectReason.class);
 
@@ -22,26 +30,6 @@ public final class ServerCounters {
         for (RejectReason rejectReason : RejectReason.values()) {
             rejected.put(rejectReason, new LongAdder());
         }
-    }
-
-    /** Returns the number of open connections, TCP and QUIC. */
-    public long connectionsOpen() {
-        return connectionsOpen.sum();
-    }
-
-    /** Returns the number of connections accepted since the start. */
-    public long connectionsTotal() {
-        return connectionsTotal.sum();
-    }
-
-    /** Returns the number of response body bytes passed to the transport. */
-    public long bodyBytesSent() {
-        return bodyBytesSent.sum();
-    }
-
-    /** Returns the number of request body bytes received. */
-    public long bodyBytesReceived() {
-        return bodyBytesReceived.sum();
     }
 
     /** Returns the number of requests of an HTTP version that reached the handler. */
@@ -57,18 +45,6 @@ public final class ServerCounters {
     public void opened() {
         connectionsOpen.increment();
         connectionsTotal.increment();
-    }
-
-    public void closed() {
-        connectionsOpen.decrement();
-    }
-
-    public void sent(long bytes) {
-        bodyBytesSent.add(bytes);
-    }
-
-    public void received(long bytes) {
-        bodyBytesReceived.add(bytes);
     }
 
     public void request(HttpVersion protocol) {

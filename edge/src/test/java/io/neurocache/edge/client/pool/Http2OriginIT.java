@@ -107,7 +107,7 @@ class Http2OriginIT {
         Pooling idle = new Pooling(8, 8, 8, minute, brief, minute);
         try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), idle))) {
             assertEquals(200, own.send(group, OriginRig.get("/x")).await().status());
-            OriginRig.await("its end", () -> origin.server.counters().connectionsOpen() == 0);
+            OriginRig.await("its end", () -> origin.server.counters().connectionsOpen.sum() == 0);
         }
         Pooling old = new Pooling(8, 8, 8, minute, minute, Duration.ofNanos(1));
         try (OriginRig own = OriginRig.with(ClientOptions.with(OriginOptions.defaults(), old))) {

@@ -264,7 +264,7 @@ class PeerFailuresSlowIT {
                                         new PeerOptions.Times(
                                                 LONG, LONG, LONG, LONG, LONG, SHORT)))) {
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
-            PeerRig.await("the close", () -> peer.server.counters().connectionsOpen() == 0);
+            PeerRig.await("the close", () -> peer.server.counters().connectionsOpen.sum() == 0);
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
             assertEquals(2, rig.pool().counters().connects.sum());
         }

@@ -93,7 +93,7 @@ class PeerTlsIT {
             assertEquals(404, held.await().status(), held::toString);
             PeerRig.await(
                     "the end of the connection",
-                    () -> peer.server.counters().connectionsOpen() == 0);
+                    () -> peer.server.counters().connectionsOpen.sum() == 0);
         }
     }
 
