@@ -21,6 +21,7 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.KeyFingerprint;
@@ -275,7 +276,7 @@ class FillLivesTest {
                 cluster.apply(new Purge(Purge.Target.ALL, List.of(), false));
             } else {
                 site.purged(path);
-                cluster.apply(Purge.key("//" + HOST + path));
+                cluster.apply(Purges.key("//" + HOST + path));
             }
         }
 

@@ -8,6 +8,7 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,7 @@ class KeyRuleFileTest {
         before.remember(new Routes(List.of(rule.with(RouteKey.SORT_QUERY, true))));
         before.rememberPorts(List.of(443, 8081));
 
-        Purge purge = new KeyRuleFile(folder.resolve("keys")).asStored(Purge.key(name));
+        Purge purge = new KeyRuleFile(folder.resolve("keys")).asStored(Purges.key(name));
 
         assertEquals(stored, String.join(" ", purge.names()));
     }

@@ -150,7 +150,9 @@ public final class Prefetcher {
             var head =
                     new RequestHead(
                             "GET", "http", NO_SITE, CacheRequest.CACHE_PATH + name, PURPOSE);
-            return isTarget(name) ? CacheRequest.ofKey(routes, head, name, 0) : null;
+            return isTarget(name) && !name.equals(CacheKey.ALL_PAGES)
+                    ? CacheRequest.ofKey(routes, head, name, 0)
+                    : null;
         }
         String key = CacheKey.canonical(name);
         if (CacheKey.schemeLength(key) == 0

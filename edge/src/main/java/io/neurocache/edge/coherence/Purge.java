@@ -44,9 +44,4 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
     public boolean isImmediate() {
         return target == Target.KEYS && !isSoft;
     }
-
-    /** Returns a hard purge of one key. */
-    public static Purge key(String key) {
-        return new Purge(Target.KEYS, List.of(key), false);
-    }
 }

@@ -106,7 +106,7 @@ public final class PurgeMethod {
         }
         if (OTHER_TARGETS.stream().anyMatch(fields::contains)) {
             boolean isOfAnyHost = fields.contains("X-Host") || fields.contains("X-Ban-Host");
-            return new Accepted(
+            return new PurgeBody(
                     Purge.Target.PREFIX,
                     isOfAnyHost
                             ? List.of(CacheKey.ALL_PAGES)

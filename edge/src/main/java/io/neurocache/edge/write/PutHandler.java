@@ -81,8 +81,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
 
     private long copiedNanos;
 
-    private PutHandler(
-            ObjectApi api, Exchange exchange, String key, WritePreconditions condition) {
+    private PutHandler(ObjectApi api, Exchange exchange, String key, WritePreconditions condition) {
         this.api = api;
         this.exchange = exchange;
         this.key = key;
@@ -91,8 +90,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         this.version = api.environment.random().nextLong(1, UploadStep.MAX_VERSION);
         this.copies = new UploadCopies(api, exchange.eventLoop(), key, version);
         this.storedFields = storedFields(exchange.request().fields(), key);
-        this.writer =
-                api.store.headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
+        this.writer = api.store.headlessWriter(CacheKey.bytes(key), exchange.requestBodyLength());
     }
 
     /** Handles a PUT, or rejects it before the body is sent. */
@@ -101,13 +99,10 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         if (exchange.request().fields().contains("Content-Range")) {
             api.responses.text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
         } else if (CacheTag.of(exchange.request().fields()).dropped() > 0) {
-            api.responses
-                    .text(
-                            exchange,
-                            400,
-                            "A tag may have "
-                                    + CacheTag.MAX_TAG_CHARS
-                                    + " printable ASCII characters.");
+            api.responses.text(
+                    exchange,
+                    400,
+                    "A tag may have " + CacheTag.MAX_TAG_CHARS + " printable ASCII characters.");
         } else if (exchange.requestBodyLength() > api.maxBodyBytes) {
             tooLarge(api, exchange);
         } else if (!condition.holds()) {
@@ -189,12 +184,11 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
             api.keyLocks.unlock(key);
             abandon();
             if (isAllowed) {
-                api.responses
-                        .text(
-                                exchange,
-                                400,
-                                "Nothing was changed: the object would expire at once. Give it a"
-                                        + " longer lifetime, or use no-cache without one.");
+                api.responses.text(
+                        exchange,
+                        400,
+                        "Nothing was changed: the object would expire at once. Give it a"
+                                + " longer lifetime, or use no-cache without one.");
             } else {
                 api.responses.preconditionFailed(exchange);
             }
@@ -223,20 +217,17 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                 case Result.Alone() -> commit(staged, held, null);
                 case Result.Full() -> {
                     drop(staged);
-                    api.responses
-                            .text(
-                                    exchange,
-                                    507,
-                                    "No other node has space for a second copy. Nothing was"
-                                            + " changed.");
+                    api.responses.text(
+                            exchange,
+                            507,
+                            "No other node has space for a second copy. Nothing was" + " changed.");
                 }
                 case Result.Unreachable() -> {
                     drop(staged);
-                    api.responses
-                            .unavailable(
-                                    exchange,
-                                    "This node cannot reach its cluster for a second copy. Nothing"
-                                            + " was changed: try again.");
+                    api.responses.unavailable(
+                            exchange,
+                            "This node cannot reach its cluster for a second copy. Nothing"
+                                    + " was changed: try again.");
                 }
             }
         });
@@ -246,8 +237,8 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         second = peer;
         copiedNanos = api.clock.nanoTime();
         List<Integer> others = peer == null ? List.of() : List.of(peer.member());
-        api.commands
-                .supersede(exchange, held, version, others, outcome -> committed(staged, outcome));
+        api.commands.supersede(
+                exchange, held, version, others, outcome -> committed(staged, outcome));
     }
 
     /** Handles the outcome of the log entry. Unless it is final, the holders find out later. */
@@ -279,8 +270,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
         switch (outcome) {
             case Outcome.Unknown unknown -> api.commands.respondUnconfirmed(exchange, unknown);
             case Outcome _ when result == StagedPuts.Result.LOST -> noSpace();
-            case Outcome.Pending pending ->
-                    api.commands.respondPending(exchange, pending, fields);
+            case Outcome.Pending pending -> api.commands.respondPending(exchange, pending, fields);
             case Outcome.Done done ->
                     api.responses.empty(exchange, done.isFound() ? 204 : 201, fields);
         }

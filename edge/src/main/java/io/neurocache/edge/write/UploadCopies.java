@@ -145,8 +145,7 @@ final class UploadCopies {
     }
 
     private OriginCall ask(Peer peer, Kind kind, long index, OriginListener listener) {
-        return api.upstreams
-                .ask(loop, peer, key, new UploadStep(kind, version, index), listener);
+        return api.upstreams.ask(loop, peer, key, new UploadStep(kind, version, index), listener);
     }
 
     /** Handles the step that the first node sends. */

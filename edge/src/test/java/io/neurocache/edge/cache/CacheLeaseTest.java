@@ -14,6 +14,7 @@ import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -109,7 +110,7 @@ class CacheLeaseTest {
                         rig.cluster()
                                 .apply(
                                         switch (target) {
-                                            case KEYS -> Purge.key("img/a");
+                                            case KEYS -> Purges.key("img/a");
                                             case PREFIX ->
                                                     new Purge(target, List.of("img/"), false);
                                             case TAGS -> new Purge(target, List.of("t"), false);

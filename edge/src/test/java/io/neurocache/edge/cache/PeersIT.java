@@ -20,6 +20,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.upstream.PeerSet;
@@ -255,7 +256,7 @@ class PeersIT {
         int holder = other(fetcher);
         edge(fetcher).get("/cache/site/a");
         edge(holder).get("/cache/site/a");
-        edge(fetcher).edge().apply(11, Purge.key("site/a"));
+        edge(fetcher).edge().apply(11, Purges.key("site/a"));
         directory.holds(holder, "site/a", content("v1"));
         page.set("v2");
         HttpResponse<String> answer = edge(other(fetcher, holder)).get("/cache/site/a");
@@ -296,7 +297,7 @@ class PeersIT {
         int requester = other(fetcher);
         edge(fetcher).get("/cache/site/a");
         page.set("v2");
-        edge(requester).cluster().apply(Purge.key("site/a"));
+        edge(requester).cluster().apply(Purges.key("site/a"));
         assertEquals("v2", edge(requester).get("/cache/site/a").body());
         assertEquals("v2", edge(requester).get("/cache/site/a").body());
     }
@@ -330,7 +331,7 @@ class PeersIT {
     void aPeerWaitsUntilItHasAppliedThePurge() throws Exception {
         int fetcher = fetcher("site/a");
         int requester = other(fetcher);
-        edge(requester).cluster().apply(Purge.key("site/a"));
+        edge(requester).cluster().apply(Purges.key("site/a"));
         CountDownLatch requested = new CountDownLatch(1);
         Thread behind =
                 Thread.ofVirtual()
@@ -338,7 +339,7 @@ class PeersIT {
                             Await.until(
                                     () -> edge(fetcher).edge().counters().peerRequests.sum() > 0,
                                     () -> "nobody asks");
-                            edge(fetcher).cluster().apply(Purge.key("site/a"));
+                            edge(fetcher).cluster().apply(Purges.key("site/a"));
                             requested.countDown();
                         });
         HttpResponse<String> answer = edge(requester).get("/cache/site/a");

@@ -23,6 +23,7 @@ import io.neurocache.edge.store.StagedPuts.Staged;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
@@ -97,8 +98,8 @@ class StagedPutsTest {
         stage(1, "one");
         restart();
 
-        assertEquals(0, objects.apply(20, Purge.key(KEY)));
-        assertEquals(0, objects.apply(21, Purge.key(KEY)));
+        assertEquals(0, objects.apply(20, Purges.key(KEY)));
+        assertEquals(0, objects.apply(21, Purges.key(KEY)));
     }
 
     @Test
@@ -108,8 +109,8 @@ class StagedPutsTest {
         restart();
         store.slab().release(objects.stagedPuts().acquire(KEY, 1));
 
-        assertEquals(1, objects.apply(20, Purge.key(KEY)));
-        assertEquals(0, objects.apply(21, Purge.key(KEY)));
+        assertEquals(1, objects.apply(20, Purges.key(KEY)));
+        assertEquals(0, objects.apply(21, Purges.key(KEY)));
     }
 
     @Test
@@ -165,7 +166,7 @@ class StagedPutsTest {
     @Test
     void aPurgeAfterTheEntryWinsAlthoughTheCatalogStillListsIt() throws IOException {
         for (Purge purge :
-                List.of(Purge.key(KEY), new Purge(Purge.Target.TAGS, List.of("t"), false))) {
+                List.of(Purges.key(KEY), new Purge(Purge.Target.TAGS, List.of("t"), false))) {
             stage(1, "one");
             commit(1);
             cluster.apply(purge);

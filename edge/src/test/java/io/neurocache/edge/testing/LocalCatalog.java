@@ -51,7 +51,7 @@ public final class LocalCatalog implements ObjectCatalog {
     @Override
     public void supersede(
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback) {
-        Purge purge = Purge.key(held.key());
+        Purge purge = Purges.key(held.key());
         uploads.put(
                 purge,
                 index -> new Known(held.key(), held.content(), List.of(1), true, index, version));

@@ -2,7 +2,6 @@ package io.neurocache.edge.testing;
 
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog;
-import io.neurocache.edge.coherence.Purge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +91,7 @@ public final class SharedCatalog {
                     List<Integer> others,
                     Consumer<Cluster.Outcome> answer) {
                 if (cluster instanceof FakeCluster fake && fake.rejectsPurges()) {
-                    cluster.purge(Purge.key(held.key()), answer);
+                    cluster.purge(Purges.key(held.key()), answer);
                     return;
                 }
                 Set<Integer> holders = new TreeSet<>(others);
@@ -105,8 +104,8 @@ public final class SharedCatalog {
                 }
                 all.stream()
                         .filter(other -> !other.equals(cluster))
-                        .forEach(other -> other.purge(Purge.key(held.key()), _ -> {}));
-                cluster.purge(Purge.key(held.key()), answer);
+                        .forEach(other -> other.purge(Purges.key(held.key()), _ -> {}));
+                cluster.purge(Purges.key(held.key()), answer);
             }
         };
     }

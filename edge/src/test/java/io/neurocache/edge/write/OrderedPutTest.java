@@ -11,6 +11,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +56,7 @@ class OrderedPutTest {
         rig.cluster().holdPurges();
         Call put = put("new");
         FakeCluster.Held held = rig.cluster().nextHeld();
-        assertEquals(Purge.key("img/k"), held.purge());
+        assertEquals(Purges.key("img/k"), held.purge());
         assertEquals("old", rig.get(PATH).body());
 
         Outcome.Done done = rig.cluster().applied(held);
@@ -94,7 +95,7 @@ class OrderedPutTest {
     void aDeletedObjectIsAbsentOnlyWhenNoEdgeServesIt() throws Exception {
         put("old").get();
         rig.cluster().cutOff(new PendingNode(7, 8000, 0));
-        rig.cluster().apply(Purge.key("img/k"));
+        rig.cluster().apply(Purges.key("img/k"));
         Call get = rig.begin(PATH);
         rig.pass(Duration.ofSeconds(1));
         assertFalse(get.isDone());
@@ -165,7 +166,7 @@ class OrderedPutTest {
         rig.cluster()
                 .apply(
                         switch (target) {
-                            case KEYS -> Purge.key("img/k");
+                            case KEYS -> Purges.key("img/k");
                             case PREFIX -> new Purge(target, List.of("img/"), false);
                             case TAGS -> new Purge(target, List.of("t"), false);
                             case ALL -> new Purge(target, List.of(), false);

@@ -16,6 +16,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -297,12 +298,12 @@ class PurgeHandlerTest {
     void aReplayedPurgeRemovesOnlyOlderObjects() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
-            long index = rig.cluster().apply(Purge.key(KEY));
+            long index = rig.cluster().apply(Purges.key(KEY));
             rig.get(PATH);
 
-            assertEquals(0, rig.edge().apply(index, Purge.key(KEY)));
+            assertEquals(0, rig.edge().apply(index, Purges.key(KEY)));
             assertEquals("v001", rig.get(PATH).body());
-            assertEquals(1, rig.edge().apply(index + 1, Purge.key(KEY)));
+            assertEquals(1, rig.edge().apply(index + 1, Purges.key(KEY)));
             assertEquals("v002", rig.get(PATH).body());
         }
     }
@@ -317,10 +318,10 @@ class PurgeHandlerTest {
             long index = rig.cluster().apply(new Purge(Target.TAGS, List.of("none"), false));
             rig.get(PATH, "Accept-Language", "it");
 
-            assertEquals(1, rig.edge().apply(index, Purge.key(KEY)), "two of three are older");
+            assertEquals(1, rig.edge().apply(index, Purges.key(KEY)), "two of three are older");
             assertEquals("v003", rig.get(PATH, "Accept-Language", "it").body());
             assertEquals("v004", rig.get(PATH, "Accept-Language", "fr").body());
-            rig.cluster().apply(Purge.key(KEY));
+            rig.cluster().apply(Purges.key(KEY));
             assertEquals("v005", rig.get(PATH, "Accept-Language", "it").body());
         }
     }
@@ -459,7 +460,7 @@ class PurgeHandlerTest {
             rig.cluster().holdPurges();
             Call waiting = rig.begin("DELETE", PATH, "");
             FakeCluster.Held held = rig.cluster().nextHeld();
-            assertEquals(Purge.key(KEY), held.purge());
+            assertEquals(Purges.key(KEY), held.purge());
             rig.get(PATH);
             assertEquals(false, waiting.isDone(), "no answer before the order is in force");
             held.answer().accept(new Cluster.Outcome.Done(99, true));
@@ -547,7 +548,7 @@ class PurgeHandlerTest {
             String key = "http://127.0.0.1:" + rig.port() + "/page";
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
-            assertEquals(List.of(Purge.key(key)), soon);
+            assertEquals(List.of(Purges.key(key)), soon);
             assertEquals("v003", rig.get("/page").body());
         }
     }
@@ -581,7 +582,7 @@ class PurgeHandlerTest {
             Call download = rig.begin(PATH);
             assertEquals(1, origin.requests());
             for (int i = 0; i < 20_000; i++) {
-                rig.cluster().apply(Purge.key("other/" + i));
+                rig.cluster().apply(Purges.key("other/" + i));
             }
             hold.countDown();
             assertEquals("v001", download.get().body());

@@ -13,6 +13,7 @@ import io.neurocache.edge.rules.CacheTag;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
@@ -151,7 +152,7 @@ class PurgeLimitsTest {
         makeStale();
         rig.cluster()
                 .beforeNextLeaseCheck(
-                        isByTag ? () -> purge("t") : () -> rig.cluster().apply(Purge.key("a")));
+                        isByTag ? () -> purge("t") : () -> rig.cluster().apply(Purges.key("a")));
         assertEquals("v002", rig.get(PATH).body());
         assertNull(origin.origin().requests().getLast().field("If-None-Match"));
     }

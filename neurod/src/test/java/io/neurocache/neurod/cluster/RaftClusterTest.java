@@ -13,6 +13,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Cluster.Outcome;
 import io.neurocache.edge.coherence.Cluster.Reason;
 import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
@@ -100,7 +101,7 @@ class RaftClusterTest {
     @Test
     void rejectsAnInvalidName() {
         List<Outcome> outcomes = new ArrayList<>();
-        cluster.purge(Purge.key("a\nb"), outcomes::add);
+        cluster.purge(Purges.key("a\nb"), outcomes::add);
         assertEquals(Reason.REJECTED, reason(outcomes.getFirst()));
         assertEquals(List.of(), requests);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.insight.CacheObserver.FillInfo;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.predict.prefetch.PrefetchCache;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class ObjectEventsTest {
         events.evicted(key, 5);
         events.prefetchStarted(key, .5f);
         events.ended(key, PrefetchCache.End.USED);
-        events.purged(9, Purge.key(key), 1);
+        events.purged(9, Purges.key(key), 1);
         List<EventRecorder.Event> all = recorder.drain();
         assertEquals(5, all.size());
         for (EventRecorder.Event event : all) {
@@ -152,9 +153,9 @@ class ObjectEventsTest {
 
     @Test
     void doesNotPublishAPurgeOfKeysThatRemovedNothing() {
-        events.purged(42, Purge.key("a"), 0);
+        events.purged(42, Purges.key("a"), 0);
         assertEquals(List.of(), recorder.drainText());
-        events.purged(43, Purge.key("a"), 1);
+        events.purged(43, Purges.key("a"), 1);
         assertEquals("keys", recorder.drainOne().get("scope"));
     }
 

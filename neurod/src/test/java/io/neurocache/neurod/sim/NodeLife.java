@@ -13,6 +13,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.EdgeCounters;
+import io.neurocache.edge.testing.Purges;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.OriginsFile;
 import io.neurocache.raft.sim.SimRandom;
@@ -253,7 +254,7 @@ final class NodeLife implements Edges {
         Key page = new Key(0, false);
         members.forEach(traffic::readAll);
         for (int id : members) {
-            Purge purge = Purge.key(page.url());
+            Purge purge = Purges.key(page.url());
             insist(
                     "n" + id + " confirms no purge",
                     seconds,
