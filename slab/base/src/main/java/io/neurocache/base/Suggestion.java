@@ -30,7 +30,10 @@ public final class Suggestion {
         int bestDistance = Integer.MAX_VALUE;
         for (String candidate : known) {
             int distance = distance(word, candidate);
-            if (distance < bestDistance) {
+            boolean isCloser =
+                    Math.abs(candidate.length() - word.length())
+                            < Math.abs(best.length() - word.length());
+            if (distance < bestDistance || (distance == bestDistance && isCloser)) {
                 best = candidate;
                 bestDistance = distance;
             }

@@ -3,6 +3,8 @@ package io.neurocache.base;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +25,13 @@ final class SuggestionTest {
     })
     void suggestsASimilarWord(String word, String meant) {
         assertEquals(" (did you mean \"" + meant + "\"?)", Suggestion.of(word, KNOWN));
+    }
+
+    @Test
+    void aTypoMeansTheWholeWordRatherThanAPartOfIt() {
+        assertEquals(
+                Optional.of("default-ttl"),
+                Suggestion.nearest("defualt-ttl", List.of("ttl", "default-ttl")));
     }
 
     @ParameterizedTest
