@@ -12,12 +12,12 @@ module io.neurocache.edge {
     requires static transitive org.jspecify;
     requires transitive io.neurocache.slab;
     requires transitive io.netty.buffer;
-    requires io.netty.codec;
+    requires transitive io.netty.codec;
     requires io.netty.codec.haproxy;
     requires io.netty.codec.http;
     requires io.netty.codec.http2;
     requires io.netty.codec.http3;
-    requires io.netty.codec.classes.quic;
+    requires transitive io.netty.codec.classes.quic;
     requires transitive io.netty.common;
     requires io.netty.handler;
     requires transitive io.netty.transport;

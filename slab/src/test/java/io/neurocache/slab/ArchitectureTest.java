@@ -28,6 +28,7 @@ class ArchitectureTest {
                         "io.neurocache.base..",
                         "io.neurocache.slab..",
                         "java..",
+                        "javax.crypto..",
                         "javax.security.auth.x500",
                         "org.jspecify..")
                 .check(MAIN);

@@ -15,6 +15,8 @@ public final class InputMeter implements ByteToMessageDecoder.Cumulator {
 
     private int bytes;
 
+    public InputMeter() {}
+
     @Override
     public ByteBuf cumulate(ByteBufAllocator allocator, ByteBuf cumulation, ByteBuf in) {
         settle();
