@@ -50,6 +50,9 @@ final class HostileHttp1 extends Traffic {
                             + "Content-Length: 99999999999999999999\r\n\r\n",
                     "OPTIONS * HTTP/1.1\r\nHost: a\r\nMax-Forwards: -1\r\n\r\n");
 
+    /** In each round: enough that one leaked descriptor for each is noticed. */
+    private static final int CONNECTIONS = 5;
+
     private final InetSocketAddress server;
 
     HostileHttp1(InetSocketAddress server) {
@@ -57,7 +60,13 @@ final class HostileHttp1 extends Traffic {
     }
 
     @Override
-    void once() throws IOException {
+    void once() {
+        for (int i = 0; i < CONNECTIONS; i++) {
+            connect();
+        }
+    }
+
+    private void connect() {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(200);
             socket.connect(server, 5_000);
