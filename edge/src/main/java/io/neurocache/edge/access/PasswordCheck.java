@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Such a hash takes milliseconds on purpose. So it is computed on one thread of its own, and
  * only for credentials that have not passed yet; those that have are remembered as a keyed SHA-256.
  *
- * <p>The next password is one of the client that has had the fewest checked since the queue was
- * last empty. A client that guesses therefore waits for all who log in.
+ * <p>The client with the fewest checks since the queue was last empty goes next, so guessing cannot
+ * starve logins.
  *
  * <p>Safe from any thread; does not wait for a hash.
  */
@@ -62,7 +62,7 @@ public final class PasswordCheck implements AutoCloseable {
     private final Worker hashing;
 
     /** Whether a run is queued. It takes all passwords that wait. */
-    private final AtomicBoolean isPlanned = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     // Guarded by this.
     private final Budget places = new Budget(MAX_WAITING);
@@ -100,8 +100,8 @@ public final class PasswordCheck implements AutoCloseable {
         String known = users.get(user);
         // An unknown user takes as long as a wrong password, so names cannot be probed.
         String hash = known == null ? users.values().iterator().next() : known;
-        String proof = proof(hash, credentials);
-        if (known != null && passed.contains(proof)) {
+        String fingerprint = fingerprint(hash, credentials);
+        if (known != null && passed.contains(fingerprint)) {
             callback.accept(Result.PASSED);
             return () -> {};
         }
@@ -109,9 +109,9 @@ public final class PasswordCheck implements AutoCloseable {
         Runnable drop =
                 enqueue(
                         client,
-                        () -> verify(password, hash, known == null ? null : proof),
+                        () -> verify(password, hash, known == null ? null : fingerprint),
                         callback);
-        if (isPlanned.compareAndSet(false, true)) {
+        if (isScheduled.compareAndSet(false, true)) {
             hashing.execute(this::checkAll);
         }
         return drop;
@@ -154,7 +154,7 @@ public final class PasswordCheck implements AutoCloseable {
     }
 
     private void checkAll() {
-        isPlanned.set(false);
+        isScheduled.set(false);
         for (Attempt next = takeNext(); next != null; next = takeNext()) {
             next.callback.accept(next.isRight.getAsBoolean() ? Result.PASSED : Result.FAILED);
         }
@@ -176,23 +176,23 @@ public final class PasswordCheck implements AutoCloseable {
         return next;
     }
 
-    /** Returns whether a password is right. The proof is null for an unknown user. */
-    private boolean verify(byte[] password, String hash, @Nullable String proof) {
-        if (proof != null && passed.contains(proof)) {
+    /** Returns whether a password is right. The fingerprint is null for an unknown user. */
+    private boolean verify(byte[] password, String hash, @Nullable String fingerprint) {
+        if (fingerprint != null && passed.contains(fingerprint)) {
             return true;
         }
-        if (!matches(password, hash) || proof == null) {
+        if (!matches(password, hash) || fingerprint == null) {
             return false;
         }
-        remember(proof);
+        remember(fingerprint);
         return true;
     }
 
-    private void remember(String proof) {
+    private void remember(String fingerprint) {
         if (passed.size() >= MAX_PASSED) {
             passed.clear();
         }
-        passed.add(proof);
+        passed.add(fingerprint);
     }
 
     private static byte[] credentials(@Nullable String authorization) {
@@ -208,7 +208,7 @@ public final class PasswordCheck implements AutoCloseable {
     }
 
     /** Returns what is remembered instead of the password. */
-    private String proof(String hash, byte[] credentials) {
+    private String fingerprint(String hash, byte[] credentials) {
         MessageDigest digest = Sha256.newDigest();
         digest.update(secret);
         digest.update(hash.getBytes(StandardCharsets.UTF_8));

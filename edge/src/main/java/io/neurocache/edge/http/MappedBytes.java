@@ -7,7 +7,7 @@ public interface MappedBytes {
      * is released. Later calls do nothing. Call it on the thread that releases the buffer.
      *
      * @param client its key in a budget
-     * @param onRevoked has the buffer released soon. Called on any thread; must not block
+     * @param onRevoked must release the buffer soon. Called on any thread; must not block
      */
     void pin(Object client, Runnable onRevoked);
 }

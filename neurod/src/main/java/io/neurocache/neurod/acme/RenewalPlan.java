@@ -37,7 +37,7 @@ record RenewalPlan(Instant next, int failures, String directory) {
         next = next.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /** Reads the output of {@link #text}; another text gives {@link #NONE}. */
+    /** Reads the output of {@link #text}; an empty text gives {@link #NONE}. */
     static RenewalPlan parse(String text) {
         String[] parts = text.split(" ", 3);
         return parts.length == 3

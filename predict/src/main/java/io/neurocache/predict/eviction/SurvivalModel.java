@@ -49,7 +49,7 @@ final class SurvivalModel {
     private static final int ENTRIES = CACHED + 2;
     static final int TABLES = 9;
 
-    /** Number of weights. A change of any table requires a new {@link ValueTables#MEANING}. */
+    /** Number of weights. A change of any table requires a new {@link ValueTables#LAYOUT}. */
     static final int LENGTH = ENTRIES * HEADS;
 
     /** Logits beyond this mean that the weights are corrupt. */

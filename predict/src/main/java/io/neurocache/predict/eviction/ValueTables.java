@@ -6,12 +6,12 @@ import io.neurocache.base.Check;
  * What a learned policy knows about requests in general, but not about single objects: the weights
  * of its value model and the state of their training. A policy can start from such a copy.
  *
- * <p>For the same {@link #MEANING}, a weight belongs to the same combination of features in every
+ * <p>For the same {@link #LAYOUT}, a weight belongs to the same combination of features in every
  * policy, whatever the size of its cache. Immutable, so safe from any thread.
  */
 public final class ValueTables {
     /** Version of the layout; changes with every change of a bin, a table or a head. */
-    public static final int MEANING = 1;
+    public static final int LAYOUT = 1;
 
     /** Number of weights, and of sums of squares. */
     public static final int LENGTH = SurvivalModel.LENGTH;

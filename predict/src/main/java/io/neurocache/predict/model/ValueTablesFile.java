@@ -16,7 +16,7 @@ import java.util.Arrays;
  *
  * <pre>
  *  0  8  magic "NEUROTAB"
- *  8  4  version, 1          12  4  layout of the tables (ValueTables.MEANING)
+ *  8  4  version, 1          12  4  layout of the tables (ValueTables.LAYOUT)
  * 16  8  number of requests the tables were learned from
  * 24  4  number of weights, and of sums of squares
  * 28     weights, then sums of squares, 4 bytes each
@@ -57,7 +57,7 @@ public final class ValueTablesFile {
     /** Returns the contents of a file. */
     static byte[] toByteArray(ValueTables tables) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-        bytes.put(MAGIC).putInt(VERSION).putInt(ValueTables.MEANING);
+        bytes.put(MAGIC).putInt(VERSION).putInt(ValueTables.LAYOUT);
         bytes.putLong(tables.requests()).putInt(ValueTables.LENGTH);
         put(tables.weights(), bytes);
         put(tables.squares(), bytes);
@@ -74,7 +74,7 @@ public final class ValueTablesFile {
         int version = bytes.getInt();
         require(version == VERSION, "unsupported version " + version + ", expected " + VERSION);
         int meaning = bytes.getInt();
-        require(meaning == ValueTables.MEANING, "unsupported layout " + meaning);
+        require(meaning == ValueTables.LAYOUT, "unsupported layout " + meaning);
         long requests = bytes.getLong();
         int length = bytes.getInt();
         require(length == ValueTables.LENGTH, "it has " + length + " weights");

@@ -34,8 +34,8 @@ public final class EventRing implements Events {
     private static final byte ARRIVED = 1;
     private static final byte STORED = 2;
     private static final byte FAILED = 3;
-    private static final byte ANSWERED = 4;
-    private static final byte RECONSIDER = 5;
+    private static final byte RESPONSE_SENT = 4;
+    private static final byte RANK_AGAIN = 5;
     private static final int MAX_CAPACITY = 1 << 20;
     private static final VarHandle SEQUENCE = MethodHandles.arrayElementVarHandle(long[].class);
 
@@ -99,7 +99,7 @@ public final class EventRing implements Events {
             bytes[cell] = size;
             freshness[cell] = secondsFresh;
             numbers[cell] = waitedMicros;
-            publish(number, key, ANSWERED);
+            publish(number, key, RESPONSE_SENT);
         }
     }
 
@@ -129,7 +129,7 @@ public final class EventRing implements Events {
         long number = claim();
         if (number >= 0) {
             clients[(int) number & mask] = client;
-            publish(number, "", RECONSIDER);
+            publish(number, "", RANK_AGAIN);
         }
     }
 
@@ -217,9 +217,10 @@ public final class EventRing implements Events {
         SEQUENCE.setRelease(sequences, cell, head + mask + 1);
         head++;
         switch (event) {
-            case ANSWERED -> to.responseSent(client, millis, key, how, size, secondsFresh, number);
+            case RESPONSE_SENT ->
+                    to.responseSent(client, millis, key, how, size, secondsFresh, number);
             case STORED -> to.stored(key, number, size);
-            case RECONSIDER -> to.rankAgain(client);
+            case RANK_AGAIN -> to.rankAgain(client);
             case ARRIVED -> to.prefetchArrived(key);
             default -> to.prefetchFailed(key);
         }

@@ -27,7 +27,7 @@ public final class SampledRecorder implements AutoCloseable {
     /** 64 MiB. Each start of a node begins a file, so they are many and small. */
     private static final RecordLimits LIMITS = new RecordLimits(64, 1 << 20);
 
-    /** A week of these fills the files. */
+    /** At this rate, the files hold one week. */
     static final int MAX_BYTES_PER_HOUR = (64 << 20) / (7 * 24);
 
     private static final String SAMPLING = "sampling";
@@ -123,6 +123,7 @@ public final class SampledRecorder implements AutoCloseable {
         return 0;
     }
 
+    /** Keeps one key in 2^halvings. Each sample is a subset of the previous one. */
     private static boolean isSampled(String key, int halvings) {
         return (key.hashCode() * 0x9E3779B9) >>> 1 >>> (MAX_HALVINGS - halvings) == 0;
     }

@@ -67,7 +67,7 @@ public final class PeerSocketMonitor extends ChannelDuplexHandler {
         var _ = ctx.write(datagram, promise.unvoid().addListener(written));
     }
 
-    /** Other socket errors are treated like a lost packet. */
+    /** Reports a refusal once. Any other socket error counts as a lost packet. */
     private void failed(Throwable cause) {
         if (!isRefusal(cause)) {
             LOG.debug("cannot send or receive a datagram of a peer connection", cause);
