@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
@@ -73,8 +74,8 @@ final class LeaderRequests {
         private int sentTo = HardState.NONE;
         private long sentNanos;
 
-        /** Whether a server received the request and may have carried it out, or still may. */
-        private boolean isSent;
+        /** How often a server received the request, and may have carried it out or still may. */
+        private int attempts;
 
         Call(
                 Request request,
@@ -166,7 +167,7 @@ final class LeaderRequests {
         call.sentTo = leader;
         if (leader != HardState.NONE) {
             if (transport.send(leader, call.request, call.command)) {
-                call.isSent = true;
+                call.attempts++;
             } else {
                 call.sentTo = HardState.NONE;
             }
@@ -189,6 +190,11 @@ final class LeaderRequests {
         }
         if (call.isRetryable && shouldRetry(frame.reply())) {
             call.sentTo = HardState.NONE;
+        } else if (call.attempts > 1
+                && frame.reply() instanceof Reply.Failed(ErrorCode code, String message)
+                && (code == ErrorCode.OVERLOADED || call.request instanceof EdgeRequest)) {
+            // This attempt was refused, but another one may be committed.
+            end(call, failed(ErrorCode.TIMEOUT, message));
         } else {
             end(call, frame.reply());
         }
@@ -222,7 +228,7 @@ final class LeaderRequests {
         }
         for (Call call : new ArrayList<>(inFlight.values())) {
             if (call.deadlineNanos - nowNanos <= 0) {
-                end(call, call.isSent ? TIMED_OUT : NO_LEADER);
+                end(call, call.attempts > 0 ? TIMED_OUT : NO_LEADER);
             } else if (call.isRetryDue(nowNanos)) {
                 send(call, nowNanos);
             }

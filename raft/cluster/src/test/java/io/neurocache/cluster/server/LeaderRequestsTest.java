@@ -112,6 +112,19 @@ class LeaderRequestsTest {
     }
 
     @Test
+    void aRefusedRetryDoesNotMeanThatNothingHappened() {
+        Reply.Failed full = new Reply.Failed(ErrorCode.OVERLOADED, "the disk is full");
+        purge(1, 5);
+        leaderRequests.tick(2 * SECOND);
+        purge(1, 5);
+
+        leaderRequests.handleReply(new ReplyFrame(FIRST_ID, full));
+        leaderRequests.handleReply(new ReplyFrame(FIRST_ID + 1, full));
+
+        assertEquals(List.of(new Reply.Failed(ErrorCode.TIMEOUT, full.message()), full), replies);
+    }
+
+    @Test
     void limitsTheBytesInFlight() {
         for (int i = 0; i < 3; i++) {
             purge(100, 10_000);
