@@ -6,11 +6,14 @@ import io.neurocache.edge.config.NameParser;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheTag;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,7 @@ public final class PurgeMethod {
     private static final List<String> TAG_FIELDS =
             Stream.concat(
                             CacheTag.ALL_FIELDS.stream(),
-                            Stream.of("X-Magento-Tags-Pattern", XKEY_TAGS))
+                            Stream.of("X-Magento-Tags-Pattern", "X-Cache-Tags-Pattern", XKEY_TAGS))
                     .toList();
 
     /**
@@ -48,6 +51,18 @@ public final class PurgeMethod {
                     "X-Host",
                     "X-Content-Type",
                     "X-Purge-Regex");
+
+    private static final String METHOD = "X-Purge-Method";
+
+    /** The names of fields that say what to purge. Those of credentials do not. */
+    private static final Pattern SELECTING =
+            Pattern.compile(
+                    "(?i)(.*-)?(purge|softpurge|ban|tags?|invalidate|regex|pattern)(-.*)?(?<!key|token|secret)");
+
+    private static final List<String> KNOWN_FIELDS =
+            Stream.of(TAG_FIELDS, OTHER_TARGETS, List.of(SOFT_TAGS, METHOD))
+                    .flatMap(List::stream)
+                    .toList();
 
     private PurgeMethod() {}
 
@@ -85,13 +100,9 @@ public final class PurgeMethod {
     /** Returns the purge that a request describes; null if it describes no valid one. */
     private static @Nullable PurgeBody purge(RequestHead request, NameParser names) {
         Fields fields = request.fields();
-        for (String name : OTHER_TARGETS) {
-            String value = fields.first(name);
-            if (value != null && !value.equals(ANYTHING)) {
-                return null;
-            }
+        if (!isUnderstood(fields)) {
+            return null;
         }
-
         List<String> lists =
                 Stream.concat(TAG_FIELDS.stream(), Stream.of(SOFT_TAGS))
                         .flatMap(name -> fields.all(name).stream())
@@ -113,14 +124,34 @@ public final class PurgeMethod {
                             : names.allPagesOf(request.authority()),
                     false);
         }
+        String method = Tokens.lower(Objects.requireNonNullElse(fields.first(METHOD), "default"));
         String name = request.target().replaceFirst("\\.[*+]$", "");
-        boolean isPrefix =
-                !name.equals(request.target())
-                        || "regex".equalsIgnoreCase(fields.first("X-Purge-Method"));
+        boolean isValid =
+                switch (method) {
+                    case "default", "exact" -> !name.contains(".+");
+                    case "regex" -> !name.matches(".*[()+?].*");
+                    default -> false;
+                };
+        boolean isPrefix = method.equals("regex") || !name.equals(request.target());
         Purge.Target target = isPrefix ? Purge.Target.PREFIX : Purge.Target.KEYS;
-        return isPattern(name)
+        return !isValid || isPattern(name)
                 ? null
                 : new PurgeBody(target, names.pagesOf(request.authority(), name), false);
+    }
+
+    /** Returns false if a field may select other pages than the request is taken to mean. */
+    private static boolean isUnderstood(Fields fields) {
+        for (int i = 0; i < fields.count(); i++) {
+            String name = fields.name(i);
+            boolean isKnown = KNOWN_FIELDS.stream().anyMatch(name::equalsIgnoreCase);
+            boolean isPattern = OTHER_TARGETS.stream().anyMatch(name::equalsIgnoreCase);
+            if (isKnown
+                    ? isPattern && !fields.value(i).equals(ANYTHING)
+                    : SELECTING.matcher(name).matches()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the tags that a response with the same fields would have. */

@@ -461,6 +461,7 @@ class RouteOptionsTest {
                 "X-Cache-Tags: (^|,)(a\\-b|cat_p_1)(,|$); true",
                 "xkey-softpurge: x cat_p_1; true",
                 "xkey-purge: cat(3); true",
+                "X-Cache-Tags-Pattern: other|cat_p_1; true",
                 "X-Magento-Tags-Pattern: ((^|,)cat_p(,|$)); false",
             })
     void applicationsPurgeByTheTagsOfTheirPages(String field, boolean purges) throws Exception {

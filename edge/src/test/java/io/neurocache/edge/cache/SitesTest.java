@@ -305,6 +305,12 @@ class SitesTest {
                 "a.example.com; /; X-Purge-Method: regex; 200; a",
                 "a.example.com; /; X-Purge-Method: default; 200; ''",
                 "a.example.com; /.+; Accept: */*; 200; a",
+                "a.example.com; /p; X-Purge-Key: secret; 200; a",
+                "a.example.com; /p; X-Stage: live; 200; a",
+                "a.example.com; /p; X-Purge-Method: tags; 501; ''",
+                "a.example.com; /p; ApiPlatform-Ban-Regex: x; 501; ''",
+                "a.example.com; /p/?; X-Purge-Method: regex; 501; ''",
+                "a.example.com; /.+/feed; Accept: */*; 501; ''",
                 "localhost:8080; /p; Accept: */*; 400; ''"
             })
     void aPurgeByMethodCoversWhatVisitorsGet(
