@@ -29,12 +29,17 @@ record PurgeBody(Target target, List<String> names, boolean isSoft) {
     /** Enough to notice one name too many. It bounds the memory of the tree. */
     private static final int MAX_TOKENS = Purge.MAX_NAMES + 16;
 
+    /** The factory keeps thousands of the field names that it has read. */
+    private static final int MAX_FIELD_NAME_BYTES = 512;
+
     static final JsonMapper JSON =
             JsonMapper.builder(
                             JsonFactory.builder()
+                                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                                     .streamReadConstraints(
                                             StreamReadConstraints.builder()
                                                     .maxTokenCount(MAX_TOKENS)
+                                                    .maxNameLength(MAX_FIELD_NAME_BYTES)
                                                     .build())
                                     .build())
                     .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)

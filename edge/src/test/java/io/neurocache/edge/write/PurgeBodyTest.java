@@ -46,6 +46,12 @@ class PurgeBodyTest {
         assertEquals(new Purge(Target.ALL, List.of(), false), accepted("{\"all\":true}"));
     }
 
+    /** The parser would keep it. */
+    @Test
+    void aLongFieldNameIsNotRead() {
+        assertTrue(rejected("{\"" + "a".repeat(600) + "\":1}").contains("Name length"));
+    }
+
     @Test
     void urlsAreNormalized() {
         assertEquals(

@@ -3,10 +3,12 @@ package io.neurocache.cluster.admin;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.neurocache.raft.wire.Json;
 import java.io.IOException;
 import java.util.List;
 
@@ -17,7 +19,7 @@ import java.util.List;
  */
 public final class AdminJson {
     private static final ObjectMapper MAPPER =
-            JsonMapper.builder()
+            JsonMapper.builder(Json.factory(StreamReadConstraints.defaults()))
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -22,6 +22,9 @@ public final class Json {
     /** The limit of {@link #strictParser}: over six times what the largest request needs. */
     static final int MAX_TOKENS = 1 << 16;
 
+    /** A factory keeps thousands of the field names that it has read. */
+    private static final int MAX_NAME_BYTES = 512;
+
     private static final StreamReadConstraints LIMITS =
             StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_DEPTH)
@@ -41,7 +44,7 @@ public final class Json {
         return JsonFactory.builder()
                 // Field names come from clients, and interned strings would fill a JVM table.
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                .streamReadConstraints(limits)
+                .streamReadConstraints(limits.rebuild().maxNameLength(MAX_NAME_BYTES).build())
                 .build();
     }
 
