@@ -43,13 +43,19 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
             rest.add("--help");
             name = removeFirstWord(rest, global);
         }
-        if (name.equals("get") && rest.remove("--prefix")) {
+        if (name.equals("get") && removeOption(rest, "--prefix")) {
             name = "get --prefix";
         } else if (Commands.find(name).isEmpty()
                 && (OTHER_GROUPS.contains(name) || !Commands.group(name).isEmpty())) {
             name = (name + " " + removeFirstWord(rest, global)).strip();
         }
         return new Invocation(name, rest, global);
+    }
+
+    /** Removes an option, unless it follows {@code --}. Returns whether it did. */
+    private static boolean removeOption(List<String> rest, String option) {
+        return rest.subList(0, rest.contains("--") ? rest.indexOf("--") : rest.size())
+                .remove(option);
     }
 
     /** Removes and returns the first argument that is neither an option nor an option's value. */
@@ -93,6 +99,10 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
                 .setCaseInsensitiveEnumValuesAllowed(true);
         try {
             line.parseArgs(rest.toArray(String[]::new));
+            if (!line.getUnmatchedArguments().isEmpty()) {
+                // picocli takes a value such as -hX3 for -h, and then ignores the rest.
+                throw new UnmatchedArgumentException(line, line.getUnmatchedArguments());
+            }
             return line;
         } catch (UnmatchedArgumentException e) {
             throw unmatched(e, line.getCommandSpec());

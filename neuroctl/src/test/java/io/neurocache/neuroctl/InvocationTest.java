@@ -101,6 +101,12 @@ class InvocationTest {
     }
 
     @Test
+    void aKeyAfterTwoDashesIsNoOption() {
+        assertEquals(
+                "get", Invocation.of(List.of("get", "--", "--prefix"), new GlobalOptions()).name());
+    }
+
+    @Test
     void aCommandOfAGroupIsNotMistakenForOneForKeys() {
         Invocation invocation = Invocation.of(List.of("cache", "delete"), new GlobalOptions());
         assertEquals("neuroctl help lists the commands", invocation.unknownCommand().hint());
@@ -114,6 +120,7 @@ class InvocationTest {
         "-x, 'unknown option \"-x\"'",
         "k --count x, '--count must be an integer, not \"x\"'",
         "k -o xml, '--output must be table, json, yaml, raw or name, not \"xml\"'",
+        "k -hx3, 'unknown option \"-x3\"'",
         "k --watch=1, --watch takes no value",
         "k --cuont 3, 'unknown option \"--cuont\"'",
         "k -wx, 'unknown option \"-x\"'"

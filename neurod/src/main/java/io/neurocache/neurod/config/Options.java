@@ -289,6 +289,7 @@ public final class Options {
         Options options = new Options(environment);
         CommandLine line =
                 new CommandLine(options)
+                        .setExpandAtFiles(false)
                         .registerConverter(Value.class, text -> new Value("", text))
                         .setOverwrittenOptionsAllowed(true);
         line.parseArgs(args.toArray(String[]::new));

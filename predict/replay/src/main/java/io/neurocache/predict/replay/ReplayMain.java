@@ -170,7 +170,10 @@ public final class ReplayMain {
      */
     static int run(List<String> args, PrintStream out, PrintStream err) {
         ReplayMain program = new ReplayMain();
-        CommandLine line = new CommandLine(program).setCaseInsensitiveEnumValuesAllowed(true);
+        CommandLine line =
+                new CommandLine(program)
+                        .setExpandAtFiles(false)
+                        .setCaseInsensitiveEnumValuesAllowed(true);
         try {
             if (line.parseArgs(args.toArray(String[]::new)).isUsageHelpRequested()) {
                 line.usage(out);
