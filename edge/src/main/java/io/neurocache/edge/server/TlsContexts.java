@@ -17,13 +17,13 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.tls.RejectingTrustManager;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
@@ -47,13 +47,6 @@ record TlsContexts(
         @Nullable HostMap<SslContext> sites,
         HostMap<List<X509Certificate>> clientAuthorities,
         @Nullable QuicSslContext quic) {
-    /**
-     * The type of the in-memory key store that passes the key to the TLS libraries. The default,
-     * PKCS#12, would first derive an encryption key in 10,000 rounds.
-     */
-    private static final String KEY_STORE = "JKS";
-
-    private static final char[] NO_PASSWORD = {};
 
     /**
      * The key exchange groups of QUIC. The library's default list lacks the first, which protects
@@ -134,8 +127,8 @@ record TlsContexts(
 
     private static SslContextBuilder tcpBuilder(
             ServerCertificate certificate, String... protocols) {
-        return SslContextBuilder.forServer(certificate.key(), chain(certificate))
-                .keyStoreType(KEY_STORE)
+        return SslContextBuilder.forServer(certificate.key(), certificate.chain())
+                .keyStoreType(Certificates.KEY_STORE)
                 .trustManager(new RejectingTrustManager())
                 .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
                 .protocols("TLSv1.3", "TLSv1.2")
@@ -176,26 +169,15 @@ record TlsContexts(
 
     private static QuicSslContextBuilder quicBuilder(ServerCertificate certificate)
             throws SSLException {
-        return QuicSslContextBuilder.forServer(keys(certificate, chain(certificate)), null)
+        return QuicSslContextBuilder.forServer(keys(certificate), null)
                 .trustManager(new RejectingTrustManager())
                 .applicationProtocols(Http3.supportedApplicationProtocols())
                 .option(BoringSSLContextOption.GROUPS, QUIC_GROUPS);
     }
 
-    private static X509Certificate[] chain(ServerCertificate certificate) {
-        return certificate.chain().toArray(X509Certificate[]::new);
-    }
-
-    private static KeyManagerFactory keys(ServerCertificate certificate, X509Certificate[] chain)
-            throws SSLException {
+    private static KeyManagerFactory keys(ServerCertificate certificate) throws SSLException {
         try {
-            KeyStore store = KeyStore.getInstance(KEY_STORE);
-            store.load(null, null);
-            store.setKeyEntry("key", certificate.key(), NO_PASSWORD, chain);
-            KeyManagerFactory keys =
-                    KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, NO_PASSWORD);
-            return keys;
+            return Certificates.presenting(certificate.key(), certificate.chain());
         } catch (GeneralSecurityException | IOException e) {
             throw new SSLException("the certificate cannot be used for QUIC", e);
         }

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Sha256;
 import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.PrivateKeys;
 import io.neurocache.base.x509.SubjectNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -186,7 +189,7 @@ public final class DevelopmentAuthority {
     /** Returns whether the authority will outlive any certificate that it signs now. */
     private boolean isGoodAuthority(X509Certificate certificate) {
         return certificate.getBasicConstraints() >= 0
-                && PemFiles.isSignedBy(certificate, certificate)
+                && Certificates.isSignedBy(certificate, certificate)
                 && isValid(certificate, SERVER_LIFETIME);
     }
 
@@ -204,7 +207,7 @@ public final class DevelopmentAuthority {
             return false;
         }
         try {
-            return PemFiles.isSignedBy(certificate, PemFiles.readChain(file).getFirst());
+            return Certificates.isSignedBy(certificate, PemFiles.readChain(file).getFirst());
         } catch (InvalidCertificateException e) {
             LOG.warn("replacing the development CA: {}", e.getMessage());
             return false;
@@ -266,11 +269,11 @@ public final class DevelopmentAuthority {
         }
         try {
             List<X509Certificate> chain = PemFiles.readChain(certificateFile);
-            PrivateKey key = PrivateKeys.read(keyFile, chain.getFirst().getPublicKey());
-            if (!isChecked && !PrivateKeys.matches(key, chain.getFirst().getPublicKey())) {
-                throw new InvalidCertificateException(
-                        keyFile + ": the key does not match the certificate");
-            }
+            PublicKey publicKey = chain.getFirst().getPublicKey();
+            PrivateKey key =
+                    isChecked
+                            ? PrivateKeys.read(keyFile, publicKey)
+                            : PrivateKeys.readMatching(keyFile, publicKey, certificateFile);
             return Optional.of(new ServerCertificate(key, chain));
         } catch (InvalidCertificateException e) {
             LOG.warn("replacing a development certificate: {}", e.getMessage());

@@ -1,22 +1,19 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.base.x509.Pem;
-import java.io.ByteArrayInputStream;
+import io.neurocache.base.x509.PrivateKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -65,15 +62,8 @@ public final class PemFiles {
     public static ServerCertificate read(Path certificateFile, Path keyFile) throws IOException {
         List<X509Certificate> chain = readChain(certificateFile);
         PublicKey publicKey = chain.getFirst().getPublicKey();
-        ServerCertificate certificate =
-                new ServerCertificate(PrivateKeys.read(keyFile, publicKey), chain);
-        if (!PrivateKeys.matches(certificate.key(), publicKey)) {
-            throw new InvalidCertificateException(
-                    keyFile
-                            + ": the key does not match the first certificate in "
-                            + certificateFile);
-        }
-        return certificate;
+        return new ServerCertificate(
+                PrivateKeys.readMatching(keyFile, publicKey, certificateFile), chain);
     }
 
     /** Encodes a certificate with its key and issuers, for a single file. */
@@ -110,11 +100,16 @@ public final class PemFiles {
         return authorities;
     }
 
-    /** Reads the certificates of a file and checks that each is signed by the next one. */
+    /** Reads the chain of an EC or RSA key, and checks that each is signed by the next one. */
     static List<X509Certificate> readChain(Path file) throws IOException {
         List<X509Certificate> chain = readAll(file);
+        String algorithm = chain.getFirst().getPublicKey().getAlgorithm();
+        if (!algorithm.equals("EC") && !algorithm.equals("RSA")) {
+            throw new InvalidCertificateException(
+                    "the certificate has a key of type " + algorithm + "; supported: EC, RSA");
+        }
         for (int index = 0; index + 1 < chain.size(); index++) {
-            if (!isSignedBy(chain.get(index), chain.get(index + 1))) {
+            if (!Certificates.isSignedBy(chain.get(index), chain.get(index + 1))) {
                 throw new InvalidCertificateException(
                         String.format(
                                 "%s: certificate %d is not signed by certificate %d; put the"
@@ -126,16 +121,7 @@ public final class PemFiles {
     }
 
     private static List<X509Certificate> readAll(Path file) throws IOException {
-        List<X509Certificate> chain = new ArrayList<>();
-        for (Pem.Block block : Pem.read(file)) {
-            if (block.label().equals("CERTIFICATE")) {
-                chain.add(parse(file, block.content()));
-            }
-        }
-        if (chain.isEmpty()) {
-            throw new InvalidCertificateException(
-                    file + ": no certificate found; expected a block \"BEGIN CERTIFICATE\"");
-        }
+        List<X509Certificate> chain = Certificates.read(file);
         if (chain.size() > MAX_CHAIN) {
             throw new InvalidCertificateException(
                     file
@@ -146,31 +132,6 @@ public final class PemFiles {
                             + " are allowed");
         }
         return chain;
-    }
-
-    /** Returns whether the name and the key of the issuer match the certificate's signature. */
-    static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
-        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException _) {
-            // Covers both a wrong signature and an unusable key.
-            return false;
-        }
-    }
-
-    private static X509Certificate parse(Path file, byte[] der) throws IOException {
-        try {
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificate(new ByteArrayInputStream(der));
-        } catch (CertificateException e) {
-            throw new InvalidCertificateException(
-                    file + ": cannot read a certificate: " + e.getMessage(), e);
-        }
     }
 
     private static void warnOfDates(Path file, List<X509Certificate> chain, Instant now) {

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.PrivateKeys;
 import io.neurocache.base.x509.SubjectNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,7 +145,7 @@ final class DevelopmentAuthorityTest {
         ServerCertificate later = ensureAt(NOW.plus(Duration.ofDays(352)));
 
         assertNotEquals(first, authority());
-        assertTrue(PemFiles.isSignedBy(later.leaf(), authority()));
+        assertTrue(Certificates.isSignedBy(later.leaf(), authority()));
         assertTrue(later.expiresAt().isBefore(authority().getNotAfter().toInstant()));
     }
 
@@ -170,10 +172,10 @@ final class DevelopmentAuthorityTest {
     void replacesMissingAndBrokenFiles(String name) throws Exception {
         ensureAt(NOW);
         Files.delete(directory.resolve(name));
-        assertTrue(PemFiles.isSignedBy(ensureAt(NOW).leaf(), authority()));
+        assertTrue(Certificates.isSignedBy(ensureAt(NOW).leaf(), authority()));
 
         Files.writeString(directory.resolve(name), "-----BEGIN CERTIFICATE-----\nnonsense");
-        assertTrue(PemFiles.isSignedBy(ensureAt(NOW).leaf(), authority()));
+        assertTrue(Certificates.isSignedBy(ensureAt(NOW).leaf(), authority()));
     }
 
     @Test

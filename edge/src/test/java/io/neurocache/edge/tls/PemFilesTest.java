@@ -15,6 +15,7 @@ import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.Der;
 import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.PrivateKeys;
 import io.neurocache.edge.tls.CertificateFixtures.Pair;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,23 +2,21 @@ package io.neurocache.neuroctl.access;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.PrivateKeys;
 import io.neurocache.base.x509.SubjectNames;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.SecureRandom;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -139,19 +137,12 @@ public final class CertInitCommand implements Action {
         return authority;
     }
 
-    private CertificateIssuer.Authority readAuthority()
-            throws IOException, GeneralSecurityException {
-        List<Pem.Block> blocks = Pem.read(key(AUTHORITY));
-        if (blocks.isEmpty()) {
-            throw new IOException(key(AUTHORITY) + " has no private key");
-        }
-        var key = new PKCS8EncodedKeySpec(blocks.getFirst().content());
-        try (InputStream in = Files.newInputStream(certificate(AUTHORITY))) {
-            return new CertificateIssuer.Authority(
-                    (X509Certificate)
-                            CertificateFactory.getInstance("X.509").generateCertificate(in),
-                    KeyFactory.getInstance("EC").generatePrivate(key));
-        }
+    private CertificateIssuer.Authority readAuthority() throws IOException {
+        Path file = certificate(AUTHORITY);
+        X509Certificate certificate = Certificates.read(file).getFirst();
+        return new CertificateIssuer.Authority(
+                certificate,
+                PrivateKeys.readMatching(key(AUTHORITY), certificate.getPublicKey(), file));
     }
 
     private static CertificateIssuer.Validity validity(Duration lifetime) {

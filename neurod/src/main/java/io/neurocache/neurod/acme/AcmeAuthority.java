@@ -1,21 +1,17 @@
 package io.neurocache.neurod.acme;
 
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.tls.AcmeCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.neurod.config.Acme;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,17 +93,7 @@ final class AcmeAuthority implements AutoCloseable {
     }
 
     private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(file)) {
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("ca-" + trusted.size(), each);
-            }
-        }
-        TrustManagerFactory managers =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        managers.init(trusted);
+        TrustManagerFactory managers = Certificates.trusting(Certificates.read(file));
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, managers.getTrustManagers(), null);
         return context;

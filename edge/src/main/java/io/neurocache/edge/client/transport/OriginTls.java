@@ -10,17 +10,12 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.address.OriginAddress;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +78,7 @@ public final class OriginTls {
         List<X509Certificate> extra = new ArrayList<>();
         for (Path pem : authorities) {
             try {
-                extra.addAll(readAuthorities(pem));
+                extra.addAll(Certificates.read(pem));
             } catch (IOException e) {
                 throw new SSLException(
                         "cannot read the certificate authorities in " + pem + ": " + e, e);
@@ -101,25 +96,6 @@ public final class OriginTls {
                 .trustManager(trusted)
                 .endpointIdentificationAlgorithm("HTTPS")
                 .build();
-    }
-
-    /**
-     * Reads the certificate authorities in a PEM file.
-     *
-     * @throws IOException when the file cannot be read or contains anything but certificates
-     */
-    public static List<X509Certificate> readAuthorities(Path pem) throws IOException {
-        // Reads the whole file, because the JDK's factory reads its stream byte by byte.
-        try (InputStream in = new ByteArrayInputStream(Files.readAllBytes(pem))) {
-            List<X509Certificate> authorities = new ArrayList<>();
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                authorities.add((X509Certificate) each);
-            }
-            return List.copyOf(authorities);
-        } catch (CertificateException bad) {
-            throw new IOException(pem + " is not a PEM file of certificates", bad);
-        }
     }
 
     /**
@@ -152,22 +128,13 @@ public final class OriginTls {
             if (extra.isEmpty()) {
                 return system;
             }
-            KeyStore all = KeyStore.getInstance(KeyStore.getDefaultType());
-            all.load(null, null);
-            int count = 0;
+            List<X509Certificate> all = new ArrayList<>(extra);
             for (TrustManager manager : system.getTrustManagers()) {
                 if (manager instanceof X509TrustManager x509) {
-                    for (X509Certificate each : x509.getAcceptedIssuers()) {
-                        all.setCertificateEntry("system-" + count++, each);
-                    }
+                    all.addAll(List.of(x509.getAcceptedIssuers()));
                 }
             }
-            for (X509Certificate each : extra) {
-                all.setCertificateEntry("extra-" + count++, each);
-            }
-            TrustManagerFactory both = TrustManagerFactory.getInstance(algorithm);
-            both.init(all);
-            return both;
+            return Certificates.trusting(all);
         } catch (GeneralSecurityException | IOException failed) {
             throw new SSLException("cannot load the certificate authorities", failed);
         }

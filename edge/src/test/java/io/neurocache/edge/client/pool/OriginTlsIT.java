@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
-import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.tls.DevelopmentAuthority;
@@ -202,7 +202,7 @@ class OriginTlsIT {
         String bundle = Files.readString(directory.resolve("ca.pem")).repeat(200);
         Path file = Files.writeString(directory.resolve("bundle.pem"), bundle);
         long before = readCalls();
-        assertEquals(200, OriginTls.readAuthorities(file).size());
+        assertEquals(200, Certificates.read(file).size());
         assertTrue(readCalls() - before < 100, "one read per byte?");
     }
 
@@ -217,8 +217,7 @@ class OriginTlsIT {
     @Test
     void rejectsAFileWithoutCertificates() throws IOException {
         Path file = Files.writeString(directory.resolve("bad.pem"), "-----BEGIN NOTHING-----");
-        assertThrows(IOException.class, () -> OriginTls.readAuthorities(file));
-        assertThrows(
-                IOException.class, () -> OriginTls.readAuthorities(directory.resolve("none.pem")));
+        assertThrows(IOException.class, () -> Certificates.read(file));
+        assertThrows(IOException.class, () -> Certificates.read(directory.resolve("none.pem")));
     }
 }

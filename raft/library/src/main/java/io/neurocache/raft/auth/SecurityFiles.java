@@ -22,8 +22,7 @@ public record SecurityFiles(@Nullable Path secret, @Nullable TlsFiles tls) {
     /**
      * Reads all files.
      *
-     * @throws AuthException if the content of a file is invalid
-     * @throws IOException if a file cannot be read
+     * @throws IOException if a file cannot be read, or its content is invalid
      */
     public PortSecurity read() throws IOException {
         return new PortSecurity(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.InvalidCertificateException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -37,12 +38,13 @@ class ClusterTlsIT {
         assertRejected(new TlsFiles(none, good.key(), good.authority()), "none: no such file");
         assertRejected(
                 new TlsFiles(good.certificate(), text, good.authority()),
-                "no unencrypted PKCS#8 key");
+                "text: 0 private keys; expected one");
         assertRejected(new TlsFiles(good.certificate(), good.key(), text), "text: ");
     }
 
     private static void assertRejected(TlsFiles files, String why) {
-        AuthException e = assertThrows(AuthException.class, () -> ClusterTls.read(files));
+        InvalidCertificateException e =
+                assertThrows(InvalidCertificateException.class, () -> ClusterTls.read(files));
         assertTrue(e.getMessage().contains(why), e.getMessage());
     }
 }

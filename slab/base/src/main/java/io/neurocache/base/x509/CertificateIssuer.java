@@ -3,7 +3,6 @@ package io.neurocache.base.x509;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.Sha256;
-import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -13,7 +12,6 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
@@ -169,9 +167,7 @@ public final class CertificateIssuer {
                         subject,
                         key.getEncoded(),
                         Der.explicit(3, extensions));
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(sign(toBeSigned, signer)));
+        return Certificates.parse(sign(toBeSigned, signer));
     }
 
     /** Returns the content, followed by the algorithm and the signature. */

@@ -90,7 +90,7 @@ public final class Pem {
         }
     }
 
-    public static InvalidCertificateException encrypted(Path file) {
+    static InvalidCertificateException encrypted(Path file) {
         return new InvalidCertificateException(
                 file
                         + ": the key is encrypted; write it without a passphrase, mode 0600:"

@@ -1,4 +1,4 @@
-/** Encodes and signs X.509 certificates, for the edge and for {@code neuroctl cert init}. */
+/** Reads, encodes and signs X.509 certificates and their keys, for all users of TLS. */
 @NullMarked
 package io.neurocache.base.x509;
 

@@ -1,8 +1,5 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
-import io.neurocache.base.x509.Der;
-import io.neurocache.base.x509.InvalidCertificateException;
-import io.neurocache.base.x509.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,10 +14,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads private keys in the formats that OpenSSL and certificate authorities produce. */
-final class PrivateKeys {
+public final class PrivateKeys {
     private static final byte[] PROBE = {'n', 'e', 'u', 'r', 'o'};
 
     private PrivateKeys() {}
+
+    /**
+     * Like {@link #read}, and checks that the key belongs to a certificate.
+     *
+     * @param certificateFile where the certificate is the first one, for the error message
+     */
+    public static PrivateKey readMatching(Path file, PublicKey publicKey, Path certificateFile)
+            throws IOException {
+        PrivateKey key = read(file, publicKey);
+        if (!matches(key, publicKey)) {
+            throw new InvalidCertificateException(
+                    file + ": the key does not match the first certificate in " + certificateFile);
+        }
+        return key;
+    }
 
     /**
      * Reads the private key for {@code publicKey}.
@@ -28,12 +40,9 @@ final class PrivateKeys {
      * @throws InvalidCertificateException when the file contains no key, an encrypted one, several,
      *     or one of another type
      */
-    static PrivateKey read(Path file, PublicKey publicKey) throws IOException {
+    public static PrivateKey read(Path file, PublicKey publicKey) throws IOException {
         String algorithm = publicKey.getAlgorithm();
-        if (!algorithm.equals("EC") && !algorithm.equals("RSA")) {
-            throw new InvalidCertificateException(
-                    "the certificate has a key of type " + algorithm + "; supported: EC, RSA");
-        }
+
         List<Pem.Block> keys =
                 Pem.read(file).stream().filter(b -> b.label().endsWith("PRIVATE KEY")).toList();
         if (keys.size() != 1) {
@@ -53,9 +62,13 @@ final class PrivateKeys {
     }
 
     /** Returns whether the keys belong together, by verifying a signature. */
-    static boolean matches(PrivateKey key, PublicKey publicKey) {
+    public static boolean matches(PrivateKey key, PublicKey publicKey) {
         String algorithm =
-                publicKey.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
+                switch (publicKey.getAlgorithm()) {
+                    case "EC" -> "SHA256withECDSA";
+                    case "RSA" -> "SHA256withRSA";
+                    default -> publicKey.getAlgorithm();
+                };
         try {
             Signature signer = Signature.getInstance(algorithm);
             signer.initSign(key);
