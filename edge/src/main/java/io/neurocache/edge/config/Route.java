@@ -151,7 +151,6 @@ public final class Route {
                 lifetime == null ? StorePolicy.ESTIMATED : lifetime.toSeconds(),
                 get(RouteKey.ERROR_TTL).toMillis(),
                 get(RouteKey.SET_COOKIE),
-                StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES,
                 !get(RouteKey.CACHE)
                         ? Caching.OFF
                         : ttl == null ? Caching.AS_STATED : Caching.FIXED_TTL,

@@ -57,8 +57,7 @@ public sealed interface CacheStatus {
         METHOD,
         /** Nothing is stored under the key. */
         URI_MISS,
-        /** A response is stored, but for other values of the fields in Vary. */
-        VARY_MISS,
+
         /** No usable response is stored, without a more specific reason. */
         MISS,
         /** The request's directives forbid using the stored response. */

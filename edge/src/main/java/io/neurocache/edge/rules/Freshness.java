@@ -107,21 +107,26 @@ public record Freshness(
 
     /**
      * Returns the freshness of an object that a client PUT. Without a stated lifetime it stays
-     * fresh while it is cached, because it has no origin.
+     * fresh while it is cached, because it has no origin. With s-maxage it is never served stale.
      */
     public static Freshness ofUpload(ResponseHead object, ResponseTimes responseTimes) {
         Freshness stated = of(object, responseTimes, StorePolicy.DEFAULT);
-        return stated.source().isExplicit()
-                ? stated
-                : new Freshness(
-                        responseTimes.responseTimeMillis(),
+        if (!stated.source.isExplicit()) {
+            long forever = CacheControl.MAX_DELTA_SECONDS * 1000;
+            return new Freshness(
+                    stated.responseTimeMillis, 0, forever, 0, 0, false, false, Source.FIXED);
+        }
+        return stated.staleForbidden
+                ? new Freshness(
+                        stated.responseTimeMillis,
+                        stated.correctedInitialAgeMillis,
+                        stated.freshnessLifetimeMillis,
                         0,
-                        CacheControl.MAX_DELTA_SECONDS * 1000,
                         0,
-                        0,
-                        false,
-                        false,
-                        Source.FIXED);
+                        stated.alwaysValidate,
+                        true,
+                        stated.source)
+                : stated;
     }
 
     static Freshness of(
@@ -137,22 +142,23 @@ public record Freshness(
         Lifetime lifetime = lifetime(response, directives, dateValue, now, policy);
         boolean explicitlyForbidden =
                 directives.mustRevalidate() || directives.proxyRevalidate() || directives.noCache();
+        // RFC 9111 §4.2.4 never serves a response with s-maxage stale. But many sites send
+        // "s-maxage=60, stale-while-revalidate=300" and expect both to work.
         boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT;
-        boolean sharedForbids = shared && policy.sharedMaxAge() == StorePolicy.SharedMaxAge.STRICT;
-        boolean windowsForbidden = explicitlyForbidden || sharedForbids;
+
         long whileRevalidate = directives.staleWhileRevalidate();
         if (whileRevalidate == CacheControl.ABSENT) {
             whileRevalidate = shared ? 0 : policy.staleWhileRevalidateSeconds();
         }
         long ifError = directives.staleIfError();
-        if (windowsForbidden || (shared && ifError == CacheControl.ABSENT)) {
+        if (explicitlyForbidden || (shared && ifError == CacheControl.ABSENT)) {
             ifError = 0;
         }
         return new Freshness(
                 now,
                 correctedInitialAge(fields, dateValue, responseTimes),
                 lifetime.millis(),
-                windowsForbidden ? 0 : whileRevalidate,
+                explicitlyForbidden ? 0 : whileRevalidate,
                 ifError,
                 directives.noCache(),
                 explicitlyForbidden || shared,

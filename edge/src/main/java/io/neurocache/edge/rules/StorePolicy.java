@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  *     statements do not count; 0 for none, or {@link #ESTIMATED}
  * @param errorTtlMillis the same for errors (status 400 and above), which is never estimated
  * @param setCookie how to handle a response with Set-Cookie
- * @param sharedMaxAge how s-maxage affects stale responses
  * @param caching whether the lifetimes that the origin states count
  * @param compression whether stored responses get compressed copies
  * @param ttlByStatus lifetimes in seconds by status, or by its first digit, whatever the origin
@@ -22,7 +21,6 @@ public record StorePolicy(
         long ttlSeconds,
         long errorTtlMillis,
         SetCookie setCookie,
-        SharedMaxAge sharedMaxAge,
         Caching caching,
         Compression compression,
         Map<Integer, Long> ttlByStatus,
@@ -48,7 +46,6 @@ public record StorePolicy(
                     ESTIMATED,
                     DEFAULT_ERROR_TTL_MILLIS,
                     SetCookie.REFUSE,
-                    SharedMaxAge.STRICT,
                     Caching.AS_STATED,
                     Compression.OFF,
                     Map.of(),
@@ -98,16 +95,5 @@ public record StorePolicy(
         STRIP,
         /** Store it with its cookie, unless its lifetime is an estimate. */
         STORE
-    }
-
-    /** How s-maxage affects the directives of RFC 5861. */
-    public enum SharedMaxAge {
-        /** RFC 9111 §4.2.4 to the letter: a response with s-maxage is never served stale. */
-        STRICT,
-        /**
-         * An explicit stale-while-revalidate or stale-if-error in the same response is honored.
-         * Many sites send {@code s-maxage=60, stale-while-revalidate=300} and expect both to work.
-         */
-        YIELDS_TO_STALE_DIRECTIVES
     }
 }

@@ -73,12 +73,21 @@ class Rfc5861Test {
 
     @ParameterizedTest
     @DisplayName("RFC 9111 §4.2.4: never where the response prohibits it; §5.2.2.2: 504 instead")
-    @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "no-cache", "s-maxage=2"})
+    @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "no-cache"})
     void prohibited(String directive) {
         String response = "max-age=2, stale-if-error=60, " + directive;
         assertFalse(after10(StaleIfError.NO_RESPONSE, response, HOUR));
         assertEquals(504, StaleIfError.errorStatus(502, freshness("Cache-Control", response)));
         assertFalse(after10(StaleIfError.ERROR_RESPONSE, response, HOUR));
+    }
+
+    @Test
+    @DisplayName("RFC 9111 §4.2.4: s-maxage prohibits it, unless the response allows it itself")
+    void sharedMaxAge() {
+        assertFalse(after10(StaleIfError.NO_RESPONSE, "s-maxage=2", HOUR));
+        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2", HOUR));
+        assertEquals(504, StaleIfError.errorStatus(502, freshness("Cache-Control", "s-maxage=2")));
+        assertTrue(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2, stale-if-error=60", HOUR));
     }
 
     @Test

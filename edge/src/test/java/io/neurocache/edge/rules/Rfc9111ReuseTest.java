@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
-import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,8 +89,8 @@ class Rfc9111ReuseTest {
     }
 
     @ParameterizedTest
-    @DisplayName("§4.2.4: prohibited by must-revalidate, proxy-revalidate and s-maxage")
-    @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "s-maxage=5"})
+    @DisplayName("§4.2.4: prohibited by must-revalidate and proxy-revalidate")
+    @ValueSource(strings = {"must-revalidate", "proxy-revalidate"})
     void prohibitedStale(String directive) {
         assertEquals(
                 Reuse.STALE,
@@ -117,26 +116,22 @@ class Rfc9111ReuseTest {
     }
 
     @Test
-    void sharedMaxAgeYieldsByPolicy() {
-        StorePolicy yielding =
-                new StorePolicy(
-                        0,
-                        0,
-                        StorePolicy.SetCookie.REFUSE,
-                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES,
-                        StorePolicy.Caching.AS_STATED,
-                        StorePolicy.Compression.OFF,
-                        Map.of(),
-                        0);
+    void sharedMaxAgeYieldsOnlyToTheStaleDirectivesOfTheResponse() {
+        assertEquals(Reuse.STALE, after10("max-stale", "s-maxage=5"));
         Freshness stored =
-                Freshness.of(
-                        Messages.ok("Cache-Control", "s-maxage=5, stale-while-revalidate=60"),
-                        Messages.TIMES,
-                        yielding);
+                Messages.freshness("Cache-Control", "s-maxage=5, stale-while-revalidate=60");
         assertEquals(
                 Reuse.STALE_WHILE_REVALIDATE,
                 Reuse.decide(CacheControl.Request.NONE, stored, after(10), POLICY));
         assertEquals(0, stored.staleIfErrorSeconds());
+    }
+
+    @Test
+    void anUploadWithSharedMaxAgeIsNeverServedStale() {
+        var upload = Messages.ok("Cache-Control", "s-maxage=5, stale-while-revalidate=60");
+        Freshness stored = Freshness.ofUpload(upload, Messages.TIMES);
+        assertEquals(
+                Reuse.STALE, Reuse.decide(CacheControl.Request.NONE, stored, after(10), POLICY));
     }
 
     @Test

@@ -119,7 +119,6 @@ final class OriginsFileTest {
                         0,
                         60_000,
                         StorePolicy.SetCookie.STRIP,
-                        StorePolicy.SharedMaxAge.YIELDS_TO_STALE_DIRECTIVES,
                         StorePolicy.Caching.AS_STATED,
                         StorePolicy.Compression.OFF,
                         Map.of(),
