@@ -306,7 +306,7 @@ final class Metrics {
                 "model_problem",
                 "Why the cluster's active model is not used; empty if it is.",
                 s -> s.prediction.modelProblem());
-        predict.counter("steps", "Requests used for learning.", s -> s.pipeline.ranker().steps());
+        predict.counter("steps", "Requests used for learning.", s -> s.pipeline.steps());
         predict.gauge(
                 "followed",
                 "Share of clients whose sessions are tracked.",

@@ -16,7 +16,6 @@ import io.neurocache.edge.testing.StandaloneCluster;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.prediction.PredictionStatus;
-import io.neurocache.predict.nextkey.RankerStats;
 import io.neurocache.predict.pipeline.ModelStats;
 import io.neurocache.predict.pipeline.PredictionPipelineStats;
 import io.neurocache.predict.prefetch.PrefetchStats;
@@ -62,9 +61,8 @@ final class TestEdge {
     static PredictionStatus prediction(boolean isModelLive) {
         PrefetchStats prefetches = new PrefetchStats(4, 3, 0, 1, 0, 0, 0, 0, 0, 0, 0, .75, false);
         PredictionPipelineStats stats =
-                new PredictionPipelineStats(
-                        RankerStats.NOTHING, prefetches, 0, 0, 0, 0, 0, 0, 0, 0, 0);
-        ModelStats gpt = new ModelStats(isModelLive, 0, 0, 0, 0, 0, 0);
+                new PredictionPipelineStats(0, prefetches, 0, 0, 0, 0, 0, 0, 0, 0);
+        ModelStats gpt = new ModelStats(isModelLive, 0, 0, 0, 0);
         return new PredictionStatus("on", "abc", "", stats, new Histogram(), gpt, 0);
     }
 }

@@ -136,18 +136,15 @@ final class Guard {
         Arrays.fill(strikes, 0);
     }
 
-    GuardStats stats(long modelResets, int sampledBits) {
-        double learned = live == Expert.LEARNED ? liveRatio : ratio[Expert.LEARNED.index];
+    GuardStats stats(long modelResets) {
         return new GuardStats(
                 live,
                 liveRatio,
                 ratio[Expert.S3FIFO.index],
                 ratio[Expert.LRU.index],
-                learned,
                 fallbacks,
                 returns,
                 modelResets,
-                sampledBits,
                 allRequests);
     }
 

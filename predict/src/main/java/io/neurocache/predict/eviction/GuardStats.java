@@ -10,12 +10,9 @@ package io.neurocache.predict.eviction;
  * @param liveHitRatio hit ratio of the cache itself, 0 to 1
  * @param s3fifoHitRatio hit ratio of a shadow cache with S3-FIFO
  * @param lruHitRatio hit ratio of a shadow cache with LRU
- * @param learnedHitRatio hit ratio of a shadow cache with the value model while another expert is
- *     live, otherwise that of the cache itself
  * @param fallbacks how often the value model was replaced
  * @param returns how often it returned
  * @param modelResets how often its weights became invalid and it was reset
- * @param sampledBits one in {@code 2^sampledBits} keys is sampled
  * @param sampledRequests number of requests compared
  */
 public record GuardStats(
@@ -23,9 +20,7 @@ public record GuardStats(
         double liveHitRatio,
         double s3fifoHitRatio,
         double lruHitRatio,
-        double learnedHitRatio,
         long fallbacks,
         long returns,
         long modelResets,
-        int sampledBits,
         long sampledRequests) {}

@@ -120,7 +120,7 @@ final class GuardedPolicy implements LearningPolicy {
 
     @Override
     public Optional<GuardStats> guardStats() {
-        return Optional.of(guard.stats(learned.trainer().modelResets(), sampledBits));
+        return Optional.of(guard.stats(learned.trainer().modelResets()));
     }
 
     @Override

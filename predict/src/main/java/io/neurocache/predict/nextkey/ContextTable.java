@@ -48,9 +48,6 @@ final class ContextTable {
     private final int setMask;
     private final SuccessorPool pool;
 
-    private int known;
-    private long replaced;
-
     /**
      * Creates an empty table.
      *
@@ -64,25 +61,6 @@ final class ContextTable {
         this.contexts = new int[capacity * WORDS];
         this.setMask = capacity / WAYS - 1;
         this.pool = new SuccessorPool(poolCapacity);
-    }
-
-    /** Returns the size of the table in bytes, which is constant. */
-    long sizeBytes() {
-        return (long) contexts.length * Integer.BYTES + pool.sizeBytes();
-    }
-
-    /** Returns the number of contexts. */
-    int known() {
-        return known;
-    }
-
-    /** Returns the number of contexts that were replaced. */
-    long replaced() {
-        return replaced;
-    }
-
-    SuccessorPool pool() {
-        return pool;
     }
 
     /** Returns the offset of a context, or -1. Valid until the next {@link #admit}. */
@@ -114,7 +92,7 @@ final class ContextTable {
         int victim = first;
         for (int at = first; at < first + WAYS * WORDS; at += WORDS) {
             if (contexts[at + TAG] == 0) {
-                known++;
+
                 return occupy(at, hash);
             }
             if (contexts[at + TOTAL] >>> 24 < contexts[victim + TOTAL] >>> 24) {
@@ -126,7 +104,7 @@ final class ContextTable {
                 contexts[at + TOTAL] -= ONE_USE;
             }
         }
-        replaced++;
+
         release(victim);
         return occupy(victim, hash);
     }

@@ -44,9 +44,7 @@ public final class Ranker {
     private final Ranking ranking;
     private final int maxCandidates;
 
-    private long requests;
     private long steps;
-    private long rankedAgain;
 
     public Ranker(RankerConfig config, List<CandidateSource> sources) {
 
@@ -103,7 +101,7 @@ public final class Ranker {
      * @param resourceKind from the Content-Type, or {@link ResourceKind#ofKey}
      */
     public void learn(long client, long seconds, String key, ResourceKind resourceKind) {
-        requests++;
+
         int slot = keyTable.admit(key, resourceKind);
         int reference = keyTable.reference(slot);
         long hash = keyTable.hash(slot);
@@ -130,7 +128,7 @@ public final class Ranker {
     private void learnStep(Session session, int reference) {
         Step step = step(session);
         if (!step.isFor(session)) {
-            rankedAgain++;
+
             fill(step, session);
         }
         int right = step.indexOf(reference);
@@ -172,15 +170,8 @@ public final class Ranker {
         mixer.mix(step);
     }
 
-    public RankerStats stats() {
-        ContextTable table = contexts.table();
-        return new RankerStats(
-                requests,
-                steps,
-                rankedAgain,
-                table.known(),
-                table.replaced(),
-                table.pool().touched(),
-                table.sizeBytes());
+    /** Returns the number of requests that continued a session, and so trained the mixer. */
+    public long steps() {
+        return steps;
     }
 }

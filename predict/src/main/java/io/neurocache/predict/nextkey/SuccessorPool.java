@@ -23,15 +23,6 @@ final class SuccessorPool {
         Arrays.fill(firstFree, NO_BLOCK);
     }
 
-    long sizeBytes() {
-        return (long) successors.length * Long.BYTES;
-    }
-
-    /** Returns the number of successors in all blocks ever allocated. */
-    int touched() {
-        return untouched;
-    }
-
     /** Returns a block of 2<sup>{@code log2Room}</sup> successors, or -1 if no block is free. */
     int allocate(int log2Room) {
         int free = firstFree[log2Room];

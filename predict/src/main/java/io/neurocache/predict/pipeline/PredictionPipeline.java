@@ -7,7 +7,6 @@ import io.neurocache.predict.links.LinkReader;
 import io.neurocache.predict.links.PageLinks;
 import io.neurocache.predict.links.StoredText;
 import io.neurocache.predict.nextkey.Ranker;
-import io.neurocache.predict.nextkey.RankerStats;
 import io.neurocache.predict.nextkey.ResourceKind;
 import io.neurocache.predict.pipeline.KnownObjects.Known;
 import io.neurocache.predict.prefetch.PrefetchConfig;
@@ -66,7 +65,7 @@ public final class PredictionPipeline implements Events {
     private long millis;
     private long answers;
     private long misses;
-    private long pagesRead;
+
     private long linksFound;
     private long checkedNanos;
     private long statsNanos;
@@ -219,7 +218,7 @@ public final class PredictionPipeline implements Events {
             object.resourceKind = ResourceKind.PAGE;
         }
         List<Link> links = linkReader.read(key, text);
-        pagesRead++;
+
         linksFound += links.size();
         pageLinks.filled(key, links);
         for (Link link : links) {
@@ -291,14 +290,13 @@ public final class PredictionPipeline implements Events {
 
     private PredictionPipelineStats collect() {
         return new PredictionPipelineStats(
-                ranker == null ? RankerStats.NOTHING : ranker.stats(),
+                ranker == null ? 0 : ranker.steps(),
                 prefetchPlanner.stats(),
                 answers,
                 misses,
                 sampling.rate(),
                 gainEstimator.gain(),
                 gainEstimator.hitRatioWithout(),
-                pagesRead,
                 linksFound,
                 recorder.appended(),
                 recorder.lost());

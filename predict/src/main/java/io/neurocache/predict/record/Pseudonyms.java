@@ -1,12 +1,12 @@
 package io.neurocache.predict.record;
 
+import io.neurocache.base.Sha256;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces clients with pseudonyms: the first 32 bits of HMAC-SHA-256 (RFC 2104), with a key that
@@ -17,11 +17,11 @@ public final class Pseudonyms {
     private static final int HOURS = 24;
     private static final long KEY_LIFETIME_MILLIS = HOURS * 3_600_000L;
     private static final int MAX_REMEMBERED = 4_096;
-    private static final String ALGORITHM = "HmacSHA256";
+
     private static final int KEY_BYTES = 32;
 
     private final SecureRandom random;
-    private final Mac mac;
+    private @Nullable Mac mac;
     private final Map<Long, Integer> remembered =
             new LinkedHashMap<>(64, .75f, true) {
                 @Override
@@ -29,7 +29,7 @@ public final class Pseudonyms {
                     return size() > MAX_REMEMBERED;
                 }
             };
-    private long since = Long.MIN_VALUE;
+    private long since;
 
     /**
      * Creates pseudonyms.
@@ -38,11 +38,6 @@ public final class Pseudonyms {
      */
     public Pseudonyms(SecureRandom random) {
         this.random = random;
-        try {
-            this.mac = Mac.getInstance(ALGORITHM);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
-        }
     }
 
     /**
@@ -52,8 +47,11 @@ public final class Pseudonyms {
      * @param millis since the epoch; the key is also replaced if the clock is set back
      */
     public int of(long client, long millis) {
-        if (since == Long.MIN_VALUE || millis - since >= KEY_LIFETIME_MILLIS || millis < since) {
-            renewKey();
+        if (mac == null || millis - since >= KEY_LIFETIME_MILLIS || millis < since) {
+            byte[] key = new byte[KEY_BYTES];
+            random.nextBytes(key);
+            mac = Sha256.newMac(key);
+            remembered.clear();
             since = millis;
         }
         Integer known = remembered.get(client);
@@ -63,16 +61,5 @@ public final class Pseudonyms {
             remembered.put(client, known);
         }
         return known;
-    }
-
-    private void renewKey() {
-        byte[] key = new byte[KEY_BYTES];
-        random.nextBytes(key);
-        try {
-            mac.init(new SecretKeySpec(key, ALGORITHM));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " accepts any key", e);
-        }
-        remembered.clear();
     }
 }

@@ -91,14 +91,14 @@ class GuardTest {
         windows(200, 0.6, 0.5, 0.4, 0);
         GuardStats stats = stats();
         assertEquals(0.6, stats.liveHitRatio(), 0.01);
-        assertEquals(0.6, stats.learnedHitRatio(), 0.01);
+
         assertEquals(0.5, stats.s3fifoHitRatio(), 0.01);
         assertEquals(0.4, stats.lruHitRatio(), 0.01);
         assertEquals(200 * Guard.WINDOW, stats.sampledRequests());
     }
 
     private GuardStats stats() {
-        return guard.stats(0, 0);
+        return guard.stats(0);
     }
 
     private void windows(int count, double live, double s3fifo, double lru, double learned) {

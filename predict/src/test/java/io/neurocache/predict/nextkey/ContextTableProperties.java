@@ -52,7 +52,5 @@ class ContextTableProperties {
             }
             assertTrue(sum <= table.total(at), sum + " of " + table.total(at));
         }
-        assertTrue(table.pool().touched() <= 24);
-        assertTrue(table.known() <= 16);
     }
 }

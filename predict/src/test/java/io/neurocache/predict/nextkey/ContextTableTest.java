@@ -2,7 +2,6 @@ package io.neurocache.predict.nextkey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,6 @@ class ContextTableTest {
         for (long context : new long[] {1, 2, 4, 5}) {
             assertNotEquals(-1, table.find(hash(context)));
         }
-        assertEquals(1, table.replaced());
     }
 
     @Test
@@ -86,7 +84,6 @@ class ContextTableTest {
             table.add(at, 2, 1);
             assertEquals(2, table.size(at), "no block left");
         }
-        assertTrue(table.pool().touched() <= 16);
     }
 
     /** Returns hashes of one set. */

@@ -54,7 +54,7 @@ class RankerTest {
         assertTrue(ranker.isContinued(1, Session.MAX_GAP_SECONDS));
         assertFalse(ranker.isContinued(1, Session.MAX_GAP_SECONDS + 1));
         ranker.learn(1, Session.MAX_GAP_SECONDS + 1, "/b", ResourceKind.PAGE);
-        assertEquals(0, ranker.stats().steps());
+        assertEquals(0, ranker.steps());
     }
 
     @Test
@@ -74,15 +74,15 @@ class RankerTest {
     }
 
     @Test
-    void aDisplacedRankingIsComputedAgain() {
-        for (int round = 0; round < 3; round++) {
-            for (int client = 0; client < 10; client++) {
-                ranker.learn(client, round, "/" + round, ResourceKind.PAGE);
-                ranker.rank(client + 1_000);
-            }
+    void aMissingRankingIsComputedForLearning() {
+        Ranker unasked = new Ranker(SMALL, List.of());
+        for (int i = 0; i < 21; i++) {
+            ranker.learn(1, i, "/" + i % 3, ResourceKind.PAGE);
+            ranker.rank(1);
+            unasked.learn(1, i, "/" + i % 3, ResourceKind.PAGE);
         }
-        assertEquals(20, ranker.stats().steps());
-        assertEquals(20, ranker.stats().rankedAgain());
+        assertEquals(20, unasked.steps());
+        assertEquals(ranker.rank(1).probability(0), unasked.rank(1).probability(0));
     }
 
     @Test

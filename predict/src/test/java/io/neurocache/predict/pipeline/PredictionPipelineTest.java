@@ -223,7 +223,7 @@ class PredictionPipelineTest {
             visit(client, ResponseKind.FETCHED);
         }
         assertEquals(List.of(), cache.prefetched);
-        assertEquals(40, stats().ranker().steps());
+        assertEquals(40, stats().steps());
     }
 
     @Test

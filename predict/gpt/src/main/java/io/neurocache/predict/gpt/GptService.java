@@ -1,7 +1,6 @@
 package io.neurocache.predict.gpt;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.Histogram;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.nextkey.CandidateSource;
@@ -48,7 +47,7 @@ public final class GptService implements BackgroundModel {
     private final Map<Long, GptPrediction> predictions = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable GptModel> live = new AtomicReference<>();
     private final GptEngine engine;
-    private final Histogram times = new Histogram();
+
     private final AtomicLong predicted = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final AtomicLong installed = new AtomicLong();
@@ -131,13 +130,7 @@ public final class GptService implements BackgroundModel {
     @Override
     public ModelStats stats() {
         return new ModelStats(
-                live.get() != null,
-                predicted.get(),
-                dropped.get(),
-                installed.get(),
-                failed.get(),
-                Math.round(times.quantileMillis(.5) * 1_000),
-                Math.round(times.quantileMillis(.99) * 1_000));
+                live.get() != null, predicted.get(), dropped.get(), installed.get(), failed.get());
     }
 
     private void work() {
@@ -195,7 +188,7 @@ public final class GptService implements BackgroundModel {
     }
 
     private void checkSpeed(long nanos, int requests) throws ModelException {
-        times.record(nanos);
+
         checkedNanos += nanos;
         checkedRequests += requests;
         if (checkedRequests >= REQUESTS_PER_CHECK) {

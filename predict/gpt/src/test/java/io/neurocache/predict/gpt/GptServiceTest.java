@@ -65,7 +65,7 @@ class GptServiceTest {
             service.recordRequest(1, 0, TestModels.key(5), ResourceKind.PAGE);
         }
         assertTrue(ranking(service, 1).isEmpty(), "nothing is known");
-        assertEquals(new ModelStats(false, 0, 0, 0, 0, 0, 0), service.stats());
+        assertEquals(new ModelStats(false, 0, 0, 0, 0), service.stats());
     }
 
     @Test
@@ -79,7 +79,6 @@ class GptServiceTest {
         ModelStats stats = service.stats();
         assertTrue(stats.isLive(), "live");
         assertEquals(1, stats.installed());
-        assertTrue(stats.p50Micros() > 0 && stats.p50Micros() <= stats.p99Micros(), "timed");
     }
 
     @Test

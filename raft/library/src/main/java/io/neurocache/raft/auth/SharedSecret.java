@@ -4,15 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,16 +157,11 @@ public final class SharedSecret {
         Check.argument(
                 clientNonce.length == NONCE_BYTES && serverNonce.length == NONCE_BYTES,
                 "a nonce must have 32 bytes");
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            mac.update(side.label.getBytes(US_ASCII));
-            mac.update(clientNonce);
-            mac.update(serverNonce);
-            return mac.doFinal();
-        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new AssertionError("HmacSHA256 is not available", e);
-        }
+        Mac mac = Sha256.newMac(key.getEncoded());
+        mac.update(side.label.getBytes(US_ASCII));
+        mac.update(clientNonce);
+        mac.update(serverNonce);
+        return mac.doFinal();
     }
 
     /**

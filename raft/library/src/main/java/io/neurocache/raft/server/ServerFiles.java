@@ -46,7 +46,7 @@ record ServerFiles(RaftServerConfig config, Environment environment, StateMachin
 
     /** Returns false if the snapshot is damaged and was set aside. */
     private boolean load(RaftStorage opened) throws IOException {
-        String damage = opened.recovery().damage();
+        String damage = opened.damage();
         if (!damage.isEmpty()) {
             log.warn(
                     "n{} {}. The other members will replace the entries after {}. If there is no"

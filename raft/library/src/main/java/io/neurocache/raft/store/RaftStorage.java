@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything that was reported as persisted survives a crash or power loss. Of the rest, a
  * prefix of complete entries may survive.
  *
- * <p>{@link #snapshots}, {@link #status} and {@link #recovery} are safe from any thread. Everything
+ * <p>{@link #snapshots}, {@link #status} and {@link #damage} are safe from any thread. Everything
  * else is confined to the thread that drives the core, which is the first one to pass an effect.
  */
 public final class RaftStorage implements AutoCloseable {
@@ -53,7 +53,7 @@ public final class RaftStorage implements AutoCloseable {
     private final SnapshotStore snapshots;
     private final HardState hardState;
     private final long directoryId;
-    private final RecoveryReport recovery;
+    private final String damage;
     private final int maxPayloadBytes;
 
     /** The requests that are not settled yet, in the order of their tickets. */
@@ -77,7 +77,7 @@ public final class RaftStorage implements AutoCloseable {
         this.snapshots = opened.files().snapshots();
         this.hardState = opened.files().state().content().hardState();
         this.directoryId = Math.max(1, opened.files().state().content().logId() & Long.MAX_VALUE);
-        this.recovery = opened.report();
+        this.damage = opened.damage();
         this.maxPayloadBytes = SegmentAppender.maxPayloadBytes(config.segmentBytes());
         this.lastQueuedIndex = view.lastIndex();
     }
@@ -167,9 +167,12 @@ public final class RaftStorage implements AutoCloseable {
         return directoryId;
     }
 
-    /** Returns what was found at open. */
-    public RecoveryReport recovery() {
-        return recovery;
+    /**
+     * Returns why the log restarted after the snapshot at open, although it had more entries; empty
+     * if it was intact. A leader must replace them.
+     */
+    public String damage() {
+        return damage;
     }
 
     /** Returns the current status. */
@@ -328,26 +331,4 @@ public final class RaftStorage implements AutoCloseable {
             view.closeBefore(Integer.MAX_VALUE);
         }
     }
-
-    /**
-     * The result of opening storage.
-     *
-     * @param isNew whether the directory was empty
-     * @param firstIndex the index of the first entry after the snapshot
-     * @param lastIndex the index of the last entry; less than {@code firstIndex} if the segment is
-     *     empty
-     * @param segments the number of valid log files
-     * @param isTailTorn whether an unacknowledged batch was truncated
-     * @param isLogSuperseded whether the snapshot replaced the whole log
-     * @param damage why the log restarted after the snapshot, although it had more entries; empty
-     *     if it is intact. A leader must replace them
-     */
-    public record RecoveryReport(
-            boolean isNew,
-            long firstIndex,
-            long lastIndex,
-            int segments,
-            boolean isTailTorn,
-            boolean isLogSuperseded,
-            String damage) {}
 }

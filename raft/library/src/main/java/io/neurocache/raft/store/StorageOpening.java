@@ -3,7 +3,6 @@ package io.neurocache.raft.store;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
-import io.neurocache.raft.store.RaftStorage.RecoveryReport;
 import io.neurocache.raft.store.SpareSegments.DiskFullRetry;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,7 +22,7 @@ import java.util.function.Predicate;
  */
 final class StorageOpening {
     /** The parts of an open storage. The receiver closes them. */
-    record Opened(LogWriter.Files files, LogView view, RecoveryReport report) {}
+    record Opened(LogWriter.Files files, LogView view, String damage) {}
 
     private final Disk disk;
     private final Path directory;
@@ -113,16 +112,8 @@ final class StorageOpening {
         disk.syncDirectory(directory);
         LogView view = new LogView(disk, directory, found, snapshot);
         adoptTerm(state, view.term(view.lastIndex()));
-        RecoveryReport report =
-                new RecoveryReport(
-                        isNew,
-                        found.map().baseIndex() + 1,
-                        found.map().lastIndex(),
-                        (int) generations.stream().filter(old -> old >= first).count(),
-                        found.scanned().tornEnd() > found.scanned().end(),
-                        found.isSuperseded(),
-                        damage.isEmpty() ? "" : String.valueOf(damage.getFirst().getMessage()));
-        return new Opened(new LogWriter.Files(state, spares, appender, snapshots), view, report);
+        String reason = damage.isEmpty() ? "" : String.valueOf(damage.getFirst().getMessage());
+        return new Opened(new LogWriter.Files(state, spares, appender, snapshots), view, reason);
     }
 
     /**

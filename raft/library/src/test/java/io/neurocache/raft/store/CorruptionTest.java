@@ -239,7 +239,7 @@ class CorruptionTest {
     }
 
     private boolean isDamaged(MemoryDisk crashed) throws IOException {
-        return !openRepairable(crashed).report().damage().isEmpty();
+        return !openRepairable(crashed).damage().isEmpty();
     }
 
     /** Nothing is lost, so even a single server may start. */
@@ -274,7 +274,7 @@ class CorruptionTest {
     private boolean isRepairing(MemoryDisk damaged, String when) throws IOException {
         StorageOpening.Opened opened = openRepairable(damaged);
         HardState hardState = opened.files().state().content().hardState();
-        assertEquals(!opened.report().damage().isEmpty(), hardState.isRepairing(), when);
+        assertEquals(!opened.damage().isEmpty(), hardState.isRepairing(), when);
         if (!hardState.isRepairing()) {
             assertEquals(71, opened.view().lastIndex(), when);
             return false;
@@ -282,7 +282,7 @@ class CorruptionTest {
         assertEquals(HARD_STATE.repairing(71, 2), hardState, when);
         assertEquals(opened.view().snapshot().lastIncludedIndex(), opened.view().lastIndex(), when);
         StorageOpening.Opened again = openRepairable(damaged);
-        assertEquals("", again.report().damage(), when);
+        assertEquals("", again.damage(), when);
         assertEquals(hardState, again.files().state().content().hardState(), when);
         return true;
     }

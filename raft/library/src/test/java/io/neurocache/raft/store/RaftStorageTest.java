@@ -30,7 +30,7 @@ class RaftStorageTest {
     @Test
     void newDirectoryIsEmpty() throws IOException {
         try (TestStorage storage = TestStorage.open(directory)) {
-            assertTrue(storage.storage().recovery().isNew());
+
             assertEquals(HardState.INITIAL, storage.storage().hardState());
             assertEquals(0, storage.log().lastIndex());
             assertEquals(0, storage.log().term(0));
@@ -56,8 +56,8 @@ class RaftStorageTest {
         try (TestStorage storage = TestStorage.open(directory)) {
             assertEquals(new HardState(5, 3), storage.storage().hardState());
             assertEquals(written, storage.entries());
-            assertFalse(storage.storage().recovery().isNew());
-            assertEquals(5, storage.storage().recovery().lastIndex());
+            assertEquals("", storage.storage().damage());
+            assertEquals(5, storage.log().lastIndex());
         }
     }
 
@@ -163,7 +163,7 @@ class RaftStorageTest {
                 "segments are gone");
         try (TestStorage storage = TestStorage.open(directory)) {
             assertEquals(meta, storage.log().snapshot());
-            assertEquals(501, storage.storage().recovery().firstIndex());
+            assertEquals(501, storage.entries().getFirst().index());
             assertEquals(1600, storage.log().lastIndex());
             assertEquals(entries(1, 501, 600, 100), storage.entries().subList(0, 100));
         }
