@@ -1,6 +1,7 @@
 package io.neurocache.edge.coherence;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Hashes;
 import io.neurocache.edge.rules.CacheKey;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
@@ -159,7 +160,7 @@ public final class ActivePurges {
             for (int i = start; i < end; i++) {
                 state = NameHashes.next(state, key.charAt(i));
                 if (lengths.get(i + 1 - start)) {
-                    epoch = epoch.or(named(NameHashes.mixed(state)));
+                    epoch = epoch.or(named(Hashes.mix(state)));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.coherence;
 
+import io.neurocache.base.Hashes;
 import io.neurocache.edge.rules.CacheKey;
 import java.util.Collection;
 
@@ -7,7 +8,8 @@ import java.util.Collection;
  * 64-bit hashes of keys and tags. If two names have the same hash, a purge of one also covers the
  * other, which costs a fetch and is never wrong.
  *
- * <p>The hashes are stored with the objects, so they must never change.
+ * <p>The hashes are stored with the objects, so they must never change. Their bits are mixed,
+ * because FNV hashes of short names have similar high bits.
  */
 public final class NameHashes {
     private static final long OFFSET = 0xcbf29ce484222325L;
@@ -17,7 +19,7 @@ public final class NameHashes {
     private NameHashes() {}
 
     public static long tag(String tag) {
-        return mixed(fnv(OFFSET, tag, 0));
+        return Hashes.mix(fnv(OFFSET, tag, 0));
     }
 
     /** Returns the hashes of tags, in their order. */
@@ -30,12 +32,12 @@ public final class NameHashes {
      * schemes of a page.
      */
     public static long key(String key) {
-        return mixed(fnv(OFFSET, key, CacheKey.schemeLength(key)) ^ KEY_SALT);
+        return Hashes.mix(fnv(OFFSET, key, CacheKey.schemeLength(key)) ^ KEY_SALT);
     }
 
     /** Returns the hash of a prefix as purges name it. */
     static long prefix(String prefix) {
-        return mixed(fnv(beginPrefix(prefix), prefix, 0));
+        return Hashes.mix(fnv(beginPrefix(prefix), prefix, 0));
     }
 
     /** Returns the state before the first character of a key, after its scheme. */
@@ -56,12 +58,5 @@ public final class NameHashes {
     /** A step of FNV-1a, low byte first. */
     static long next(long state, char c) {
         return (((state ^ (c & 0xff)) * PRIME) ^ (c >>> 8)) * PRIME;
-    }
-
-    /** Mixes the bits, because FNV hashes of short names have similar high bits. */
-    public static long mixed(long hash) {
-        long z = (hash ^ (hash >>> 30)) * 0xbf58476d1ce4e5b9L;
-        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-        return z ^ (z >>> 31);
     }
 }

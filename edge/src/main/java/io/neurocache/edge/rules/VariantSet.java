@@ -1,13 +1,13 @@
 package io.neurocache.edge.rules;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Crc32c;
 import io.neurocache.edge.http.Fields;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +121,7 @@ public record VariantSet(List<Variant> variants) {
         for (Variant variant : variants) {
             encode(variant, buffer);
         }
-        buffer.putInt(crc(buffer.array(), buffer.position()));
+        buffer.putInt(Crc32c.of(buffer.slice(0, buffer.position())));
         return buffer.array();
     }
 
@@ -149,7 +149,7 @@ public record VariantSet(List<Variant> variants) {
         int end = bytes.length - CRC_BYTES;
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         if (end < HEADER_BYTES
-                || buffer.getInt(end) != crc(bytes, end)
+                || buffer.getInt(end) != Crc32c.of(ByteBuffer.wrap(bytes, 0, end))
                 || buffer.get() != VERSION) {
             return null;
         }
@@ -187,11 +187,5 @@ public record VariantSet(List<Variant> variants) {
         byte[] text = new byte[length];
         buffer.get(text);
         return new String(text, StandardCharsets.ISO_8859_1);
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

@@ -13,7 +13,6 @@ import io.neurocache.base.x509.SubjectNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.MessageDigest;
@@ -133,7 +132,7 @@ public final class DevelopmentAuthority {
             throws IOException {
         Files.createDirectories(
                 files.equals(FileNames.OWN) ? directory : directory.resolve(HOSTS),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                AtomicFiles.mode("rwx------"));
         CertificateIssuer issuer = new CertificateIssuer(random);
         try {
             return new DevelopmentAuthority(directory, files, clock.instant(), names, issuer)

@@ -1,5 +1,6 @@
 package io.neurocache.edge.upstream;
 
+import io.neurocache.base.Hashes;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.coherence.NameHashes;
 import io.neurocache.edge.tls.KeyFingerprint;
@@ -101,6 +102,6 @@ public record PeerSet(
      * input bit affects every output bit with a probability of one half.
      */
     private static long weight(long name, int member) {
-        return NameHashes.mixed(name + member * 0x9e3779b97f4a7c15L);
+        return Hashes.mix(name + member * 0x9e3779b97f4a7c15L);
     }
 }

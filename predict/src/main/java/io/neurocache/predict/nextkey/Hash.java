@@ -1,5 +1,7 @@
 package io.neurocache.predict.nextkey;
 
+import io.neurocache.base.Hashes;
+
 /** 64-bit hashes of keys and of combinations. */
 final class Hash {
     private static final long ODD = 0x9E3779B97F4A7C15L;
@@ -13,18 +15,11 @@ final class Hash {
             hash = (hash ^ text.charAt(i)) * 0x100000001B3L;
             hash ^= hash >>> 29;
         }
-        return mix(hash);
+        return Hashes.mix(hash);
     }
 
     /** Returns the hash of an ordered pair. */
     static long of(long first, long second) {
-        return mix(first * ODD + second);
-    }
-
-    /** Mixes all bits (variant 13 of Stafford's mixers for SplitMix64). */
-    static long mix(long bits) {
-        long mixed = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-        return mixed ^ (mixed >>> 31);
+        return Hashes.mix(first * ODD + second);
     }
 }

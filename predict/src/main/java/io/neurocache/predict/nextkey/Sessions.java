@@ -1,6 +1,7 @@
 package io.neurocache.predict.nextkey;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Hashes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,6 @@ final class Sessions {
     }
 
     private int first(long client) {
-        return ((int) Hash.mix(client) & setMask) * WAYS;
+        return ((int) Hashes.mix(client) & setMask) * WAYS;
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.base.Hashes;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.config.OriginGroup;
@@ -80,7 +81,8 @@ final class LoadBalancer {
         List<Candidate> candidates = new ArrayList<>(addresses.size());
         for (int i = 0; i < addresses.size(); i++) {
             OriginAddress address = addresses.get(i);
-            long bits = mix((long) key.hashCode() << 32 ^ address.toString().hashCode());
+            long pair = (long) key.hashCode() << 32 ^ address.toString().hashCode();
+            long bits = Hashes.mix(pair + 0x9e3779b97f4a7c15L);
             double uniform = ((bits >>> 11) + 1) * 0x1.0p-53;
             candidates.add(new Candidate(address, 0, draw(uniform, weight(weights, i))));
         }
@@ -102,13 +104,5 @@ final class LoadBalancer {
      */
     private static double draw(double uniform, int weight) {
         return -Math.log(uniform) / weight;
-    }
-
-    /** The finalizer of SplitMix64: each bit of the input changes half of the output. */
-    private static long mix(long value) {
-        long z = value + 0x9e3779b97f4a7c15L;
-        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-        return z ^ (z >>> 31);
     }
 }

@@ -1,5 +1,7 @@
 package io.neurocache.predict.gpt;
 
+import io.neurocache.base.Hashes;
+
 /**
  * Hashes of keys and of parts of their paths. They select rows of trained models, so they must be
  * the same in every process and version. Safe from any thread.
@@ -54,7 +56,7 @@ final class KeyPath {
     }
 
     private static long hash(String key, int from, int to, boolean digitsAlike, long seed) {
-        long hash = mix(seed);
+        long hash = Hashes.mix(seed);
         boolean inDigits = false;
         for (int i = from; i < to; i++) {
             char c = key.charAt(i);
@@ -65,13 +67,6 @@ final class KeyPath {
             }
             inDigits = isDigit;
         }
-        return mix(hash);
-    }
-
-    /** Variant 13 of Stafford's mixers for SplitMix64. */
-    private static long mix(long bits) {
-        long mixed = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-        return mixed ^ (mixed >>> 31);
+        return Hashes.mix(hash);
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.predict.trace;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -109,8 +110,6 @@ final class StringTable {
         for (byte each : text) {
             hash = (hash ^ (each & 0xFF)) * 0x100000001B3L;
         }
-        hash = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
-        hash = (hash ^ (hash >>> 27)) * 0x94D049BB133111EBL;
-        return hash ^ (hash >>> 31);
+        return Hashes.mix(hash);
     }
 }
