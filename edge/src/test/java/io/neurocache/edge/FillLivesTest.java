@@ -23,7 +23,6 @@ import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
-import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.upstream.PeerSet;
@@ -148,9 +147,7 @@ class FillLivesTest {
                     new EdgeCore(
                             new EdgeConfig(
                                     new HostPort("127.0.0.1", 0),
-                                    new CertificateSource.Development(slab),
                                     AccessToken.of("a-token-for-the-tests-0123"),
-                                    slab,
                                     limits),
                             new EdgeCore.Storage(
                                     SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES), LruPolicy::new),

@@ -188,13 +188,7 @@ public final class Daemon {
 
     private Node start(AccessToken token, ServerCertificates certificates, DataDirectory data)
             throws StartException {
-        EdgeConfig config =
-                new EdgeConfig(
-                        settings.listen(),
-                        settings.certificates(),
-                        token,
-                        data.path(),
-                        settings.limits());
+        EdgeConfig config = new EdgeConfig(settings.listen(), token, settings.limits());
         try {
             return starter.start(settings, config, certificates, data, this::fail);
         } catch (IOException e) {

@@ -390,7 +390,7 @@ final class DaemonIT {
         Daemon daemon =
                 daemon((settings, config, certificates, data, onFailure) -> {
                     assertEquals(settings.limits(), config.limits());
-                    assertEquals(data.path(), config.dataDirectory());
+
                     assertTrue(Files.exists(data.tls().resolve("ca.pem")));
                     assertTrue(config.token().matches(read(data.token())));
                     assertEquals(1, certificates.own().chain().size());

@@ -145,7 +145,7 @@ public final class EdgeRig implements AutoCloseable {
             Function<Cluster, ObjectCatalog> directoryOf,
             Function<ObjectWords, EvictionPolicy> policy)
             throws IOException {
-        EdgeConfig config = config(folder, limits);
+        EdgeConfig config = config(limits);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), slabBytes);
         AtomicReference<Edge> opened = new AtomicReference<>();
         Cluster cluster = clusterOf.apply((index, purge) -> opened.get().apply(index, purge));
@@ -163,13 +163,8 @@ public final class EdgeRig implements AutoCloseable {
         return new EdgeRig(edge, cluster);
     }
 
-    static EdgeConfig config(Path folder, Limits limits) {
-        return new EdgeConfig(
-                HostPort.parse("127.0.0.1:0"),
-                new CertificateSource.Development(folder),
-                AccessToken.of(TOKEN),
-                folder,
-                limits);
+    static EdgeConfig config(Limits limits) {
+        return new EdgeConfig(HostPort.parse("127.0.0.1:0"), AccessToken.of(TOKEN), limits);
     }
 
     public static Routes routes(OriginAddress... origins) {

@@ -128,7 +128,7 @@ public final class VirtualEdge implements AutoCloseable {
                 clusterOf == null
                         ? new StandaloneCluster(executor::apply, 1000 * start.toEpochMilli())
                         : clusterOf.apply(executor);
-        EdgeConfig config = EdgeRig.config(folder, limits);
+        EdgeConfig config = EdgeRig.config(limits);
         edge =
                 new EdgeCore(
                         config,

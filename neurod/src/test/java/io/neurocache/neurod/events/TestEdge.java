@@ -13,7 +13,6 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.StandaloneCluster;
-import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.pipeline.ModelStats;
@@ -34,9 +33,7 @@ final class TestEdge {
         EdgeConfig config =
                 new EdgeConfig(
                         HostPort.parse("127.0.0.1:0"),
-                        new CertificateSource.Development(folder),
                         AccessToken.of("a-token-of-more-than-22-characters"),
-                        folder,
                         Limits.DEFAULTS);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), SLAB_BYTES);
         Cluster cluster = new StandaloneCluster((_, _) -> 0, 0);

@@ -20,7 +20,6 @@ import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.testing.LruPolicy;
-import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.neurod.cluster.CacheUpdates;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -95,12 +94,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         SimUpstreams upstreams = new SimUpstreams(life, id);
         core =
                 new EdgeCore(
-                        new EdgeConfig(
-                                address(),
-                                new CertificateSource.Development(disk.file()),
-                                AccessToken.of(TOKEN),
-                                disk.file(),
-                                Limits.DEFAULTS),
+                        new EdgeConfig(address(), AccessToken.of(TOKEN), Limits.DEFAULTS),
                         new EdgeCore.Storage(
                                 new SlabConfig(
                                         disk.file(),

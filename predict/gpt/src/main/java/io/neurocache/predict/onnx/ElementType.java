@@ -7,9 +7,7 @@ public enum ElementType {
     /** Signed 8-bit integers: quantized weights. */
     INT8(3),
     /** Signed 64-bit integers: rows, positions, shapes, axes. */
-    INT64(7),
-    /** Booleans. */
-    BOOL(9);
+    INT64(7);
 
     final int number;
 

@@ -52,19 +52,6 @@ public record Endpoint(String host, int port) {
         return List.copyOf(endpoints);
     }
 
-    /** Like the generated methods, which take 10 ms of CPU time when a process first uses them. */
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Endpoint endpoint
-                && port == endpoint.port
-                && host.equals(endpoint.host);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * host.hashCode() + port;
-    }
-
     private static IllegalArgumentException notOne(String text) {
         return new IllegalArgumentException(
                 "invalid endpoint \"" + text + "\": use HOST:PORT, with a port from 1 to 65535");

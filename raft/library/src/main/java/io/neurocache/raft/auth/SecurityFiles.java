@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param tls the files with the certificates, or null
  */
 public record SecurityFiles(@Nullable Path secret, @Nullable TlsFiles tls) {
-    /** No files: there is no authentication. */
-    public static final SecurityFiles NONE = new SecurityFiles(null, null);
 
     /** Returns whether there is no authentication. */
     public boolean isNone() {
