@@ -29,6 +29,7 @@ class ArchitectureTest {
                         "io.neurocache.slab..",
                         "java..",
                         "javax.crypto..",
+                        "javax.net.ssl",
                         "javax.security.auth.x500",
                         "org.jspecify..")
                 .check(MAIN);
