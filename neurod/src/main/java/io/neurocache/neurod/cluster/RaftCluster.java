@@ -10,8 +10,10 @@ import io.neurocache.edge.coherence.ActivePurges;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * The cluster as the edge sees it: its lease, the active purges, and a way to purge. {@link
@@ -32,8 +35,12 @@ public final class RaftCluster implements Cluster {
     /** Entries for tags, prefixes and soft-purged keys. They take about 12 MB. */
     public static final int MAX_TRACKED_NAMES = 131_072;
 
+    /** Many JSON parsers read numbers as doubles. */
+    private static final long MAX_NONCE = 1L << 53;
+
     private final ClusterAccess access;
     private final LongSupplier nanoClock;
+    private final RandomGenerator random;
 
     private final ActivePurges activePurges;
     private final CountDownLatch firstLease = new CountDownLatch(1);
@@ -52,11 +59,16 @@ public final class RaftCluster implements Cluster {
 
     /** Creates a cluster without a lease. */
     public RaftCluster(ClusterAccess access, LongSupplier nanoClock) {
-        this(access, nanoClock, MAX_TRACKED_NAMES);
+        this(access, nanoClock, new SecureRandom(), MAX_TRACKED_NAMES);
     }
 
-    /** Creates one with another size of the table of purges. */
-    public RaftCluster(ClusterAccess access, LongSupplier nanoClock, int maxTrackedNames) {
+    /** Creates one with another source of nonces and size of the table of purges. */
+    public RaftCluster(
+            ClusterAccess access,
+            LongSupplier nanoClock,
+            RandomGenerator random,
+            int maxTrackedNames) {
+        this.random = random;
         this.activePurges = new ActivePurges(maxTrackedNames);
         this.access = access;
         this.nanoClock = nanoClock;
@@ -130,12 +142,19 @@ public final class RaftCluster implements Cluster {
     @Override
     public void purge(Purge purge, Consumer<Outcome> callback) {
         List<ByteString> names = purge.names().stream().map(ByteString::utf8).toList();
+        // Purging pages twice costs a fetch at most, and the cluster would have to keep the nonce.
+        boolean isOfPages =
+                (purge.target() == Purge.Target.KEYS || purge.target() == Purge.Target.PREFIX)
+                        && purge.names().stream().allMatch(CacheKey::isPage);
+        long nonce = isOfPages ? 0 : random.nextLong(1, MAX_NONCE);
         LongFunction<Request> request;
         try {
             EdgeRequest.Purge model =
                     new EdgeRequest.Purge(0, target(purge), names, purge.isSoft());
             request =
-                    id -> new EdgeRequest.Purge(id, model.target(), model.names(), model.isSoft());
+                    id ->
+                            new EdgeRequest.Purge(
+                                    id, model.target(), model.names(), model.isSoft(), nonce);
         } catch (IllegalArgumentException e) {
             callback.accept(new Outcome.Unknown(Reason.REJECTED, String.valueOf(e.getMessage())));
             return;

@@ -3,6 +3,7 @@ package io.neurocache.neurod.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
@@ -84,9 +85,16 @@ class RaftClusterTest {
             cluster.purge(purge, outcomes::add);
             inFlight.removeFirst().accept(reply);
         }
+        long nonce = assertInstanceOf(EdgeRequest.Purge.class, requests.getFirst()).nonce();
+        assertNotEquals(0, nonce);
+        assertNotEquals(requests.getFirst(), requests.getLast(), "each has its own nonce");
         EdgeRequest.Purge expected =
                 new EdgeRequest.Purge(
-                        8, EdgeRequest.Purge.Target.PREFIX, List.of(ByteString.utf8("img/")), true);
+                        8,
+                        EdgeRequest.Purge.Target.PREFIX,
+                        List.of(ByteString.utf8("img/")),
+                        true,
+                        nonce);
         assertEquals(expected, requests.getFirst());
         assertEquals(new Outcome.Done(17, false), outcomes.removeFirst());
         assertEquals(

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -83,13 +84,19 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         this.id = id;
         this.world = life.world();
         this.host = life.host(id);
-        this.random = new SimRandom(life.random().nextLong());
+        long seed = life.random().nextLong();
+        this.random = new SimRandom(seed);
         this.disk = disk;
         this.main = new SimLoop(this, world);
         for (int i = 0; i < life.plan().loops(); i++) {
             loops.add(new SimLoop(this, world));
         }
-        cluster = new RaftCluster(server, host::nanoTime, life.plan().purgedNames());
+        cluster =
+                new RaftCluster(
+                        server,
+                        host::nanoTime,
+                        new SplittableRandom(seed),
+                        life.plan().purgedNames());
         cluster.setRoutes(life.routes());
         SimUpstreams upstreams = new SimUpstreams(life, id);
         core =

@@ -20,19 +20,27 @@ public sealed interface EdgeRequest extends Request {
     sealed interface EdgeWrite extends EdgeRequest, Request.Write {}
 
     /**
-     * Purges cached objects on every edge. It is idempotent and so needs no {@link WriteId}.
+     * Purges cached objects on every edge.
      *
      * @param names keys, a single prefix, or tags: 1 to {@link Limits#MAX_PURGE_NAMES}; empty for
      *     everything
      * @param isSoft whether the objects become stale instead of being removed
+     * @param nonce a random number that makes a retry have no effect, so that it removes no later
+     *     upload; 0 for none
      */
     @JsonTypeName("purge")
-    record Purge(long id, Target target, List<ByteString> names, boolean isSoft)
+    record Purge(long id, Target target, List<ByteString> names, boolean isSoft, long nonce)
             implements EdgeWrite {
         public Purge {
+            Limits.checkNotNegative("nonce", nonce);
             int min = target == Target.ALL ? 0 : 1;
             int max = target == Target.KEYS || target == Target.TAGS ? Limits.MAX_PURGE_NAMES : min;
             names = Limits.checkList(target.text(), names, min, max, Limits::checkPurgeName);
+        }
+
+        /** Creates a purge that is applied each time it is sent. */
+        public Purge(long id, Target target, List<ByteString> names, boolean isSoft) {
+            this(id, target, names, isSoft, 0);
         }
 
         /** The meaning of the names. */
@@ -64,7 +72,8 @@ public sealed interface EdgeRequest extends Request {
                 @Default("null") @Nullable ByteString prefix,
                 @Default("null") @Nullable List<ByteString> tags,
                 @Default("null") @Nullable Boolean all,
-                @Default boolean soft) {}
+                @Default boolean soft,
+                @Default long nonce) {}
 
         /** Creates a purge from its fields in JSON. */
         @JsonCreator
@@ -76,24 +85,24 @@ public sealed interface EdgeRequest extends Request {
                             == 1,
                     "a purge needs exactly one of \"keys\", \"prefix\", \"tags\", \"all\"");
             if (scope.keys != null) {
-                return new Purge(id, Target.KEYS, scope.keys, scope.soft);
+                return new Purge(id, Target.KEYS, scope.keys, scope.soft, scope.nonce);
             } else if (scope.tags != null) {
-                return new Purge(id, Target.TAGS, scope.tags, scope.soft);
+                return new Purge(id, Target.TAGS, scope.tags, scope.soft, scope.nonce);
             } else if (scope.prefix != null) {
-                return new Purge(id, Target.PREFIX, List.of(scope.prefix), scope.soft);
+                return new Purge(id, Target.PREFIX, List.of(scope.prefix), scope.soft, scope.nonce);
             }
             Check.argument(Boolean.TRUE.equals(scope.all), "\"all\" must be true");
-            return new Purge(id, Target.ALL, List.of(), scope.soft);
+            return new Purge(id, Target.ALL, List.of(), scope.soft, scope.nonce);
         }
 
         /** Returns its fields in JSON. */
         @JsonValue
         public Scope scope() {
             return switch (target) {
-                case KEYS -> new Scope(names, null, null, null, isSoft);
-                case PREFIX -> new Scope(null, names.getFirst(), null, null, isSoft);
-                case TAGS -> new Scope(null, null, names, null, isSoft);
-                case ALL -> new Scope(null, null, null, true, isSoft);
+                case KEYS -> new Scope(names, null, null, null, isSoft, nonce);
+                case PREFIX -> new Scope(null, names.getFirst(), null, null, isSoft, nonce);
+                case TAGS -> new Scope(null, null, names, null, isSoft, nonce);
+                case ALL -> new Scope(null, null, null, true, isSoft, nonce);
             };
         }
     }

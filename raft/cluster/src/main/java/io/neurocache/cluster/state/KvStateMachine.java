@@ -241,12 +241,20 @@ public final class KvStateMachine {
 
     private KvResult apply(long index, EdgeRequest.EdgeWrite request) {
         return switch (request) {
-            case EdgeRequest.Purge purge -> {
-                catalog.purge(index, purge);
-                purges.add(new KvPurge(index, purge));
-                yield new KvResult.Purged(index, purge);
-            }
-            case EdgeRequest.Supersede supersede -> supersedeOnce(index, supersede);
+            case EdgeRequest.Purge purge ->
+                    purgeOnce(
+                            index,
+                            purge.nonce() == 0
+                                    ? WriteId.NONE
+                                    : new WriteId("purge " + purge.nonce(), 1),
+                            purge,
+                            () -> catalog.purge(index, purge));
+            case EdgeRequest.Supersede upload ->
+                    purgeOnce(
+                            index,
+                            new WriteId("upload " + upload.member() + " " + upload.version(), 1),
+                            upload.purge(),
+                            () -> catalog.supersede(index, upload));
             case EdgeRequest.Announce announce -> {
                 edges.put(index, announce.identity());
                 yield new KvResult.Written(index);
@@ -270,19 +278,21 @@ public final class KvStateMachine {
     }
 
     /**
-     * Applies an upload, unless this is a retry. Its holders have only one copy, which the purge of
-     * a second entry would remove.
+     * Applies a purge, or that of an upload, unless this is a retry. A second entry would remove
+     * what was uploaded since the first.
      */
-    private KvResult supersedeOnce(long index, EdgeRequest.Supersede supersede) {
-        WriteId upload = new WriteId("upload " + supersede.member() + " " + supersede.version(), 1);
-        if (sessions.find(upload) instanceof KvResult.Written(long first)) {
-            return new KvResult.Purged(first, supersede.purge());
+    private KvResult purgeOnce(
+            long index, WriteId id, EdgeRequest.Purge purge, Runnable changeCatalog) {
+        if (id.isPresent() && sessions.find(id) instanceof KvResult.Written(long first)) {
+            return new KvResult.Purged(first, purge);
         }
-        catalog.supersede(index, supersede);
         // In this order, as each step may fail on a full disk and be retried.
-        purges.add(new KvPurge(index, supersede.purge()));
-        sessions.record(upload, new KvResult.Written(index));
-        return new KvResult.Purged(index, supersede.purge());
+        changeCatalog.run();
+        purges.add(new KvPurge(index, purge));
+        if (id.isPresent()) {
+            sessions.record(id, new KvResult.Written(index));
+        }
+        return new KvResult.Purged(index, purge);
     }
 
     private KvResult applyOnce(long index, KvRequest.KeyWrite write) {

@@ -1,6 +1,8 @@
 package io.neurocache.cluster.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,6 +58,21 @@ class KvStateMachineTest {
                 create,
                 "{\"id\":5,\"ok\":false,\"error\":{\"code\":\"CasFailed\",\"actual\":\"1\","
                         + "\"message\":\"the value does not match \\\"expect\\\"\"}}");
+    }
+
+    @Test
+    void aRetriedPurgeRemovesNoLaterUpload() {
+        String purge = "{\"id\":1,\"op\":\"purge\",\"keys\":[\"a\"],\"nonce\":%d}";
+        String first = rig.ask(purge.formatted(7));
+        rig.ask(
+                "{\"id\":2,\"op\":\"supersede\",\"member\":2,\"placed\":[\"a\",7,\"%s\",62],\"version\":81}"
+                        .formatted(SnapshotTest.HASH));
+
+        exchange(purge.formatted(7), first);
+        assertNotNull(rig.machine.cacheEntry(ByteString.utf8("a")));
+
+        rig.ask(purge.formatted(8));
+        assertNull(rig.machine.cacheEntry(ByteString.utf8("a")));
     }
 
     @Test

@@ -55,7 +55,7 @@ class SnapshotTest {
         return rig;
     }
 
-    private static final String HASH = "0f".repeat(32);
+    static final String HASH = "0f".repeat(32);
 
     private static final String TEXT =
             """
