@@ -92,7 +92,7 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
      * @throws IllegalArgumentException if no site has the host
      */
     public List<String> pagesOf(String authority, String target) {
-        if (!routes.serves(authority)) {
+        if (authority.isEmpty() || !routes.serves(authority)) {
             throw noSite(authority);
         }
         return Stream.of(authority, HostMap.normalized(authority))

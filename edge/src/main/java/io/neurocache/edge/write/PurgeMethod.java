@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * success. Event loop only.
  */
 public final class PurgeMethod {
-    private static final Set<String> NAMES = Set.of("PURGE", "BAN");
+    private static final Set<String> NAMES = Set.of("PURGE", "BAN", "PURGEKEYS");
     private static final String ANYTHING = ".*";
 
     /** Marks a regular expression. Literal characters of this kind are percent-encoded in a URL. */
@@ -59,6 +59,9 @@ public final class PurgeMethod {
             Pattern.compile(
                     "(?i)(.*-)?(purge|softpurge|ban|tags?|invalidate|regex|pattern)(-.*)?(?<!key|token|secret)");
 
+    /** A parenthesis within a tag. With alternatives, as in cat_(1|2), it is not a list of tags. */
+    private static final Pattern GROUP_IN_TAG = Pattern.compile("[^(|,\\s]\\(|\\)[^)|,\\s]");
+
     private static final List<String> KNOWN_FIELDS =
             Stream.of(TAG_FIELDS, OTHER_TARGETS, List.of(SOFT_TAGS, METHOD))
                     .flatMap(List::stream)
@@ -87,7 +90,7 @@ public final class PurgeMethod {
             return;
         }
         Consumer<Cluster.Outcome.Done> confirmed =
-                _ -> api.responses.text(exchange, 200, "Purged.");
+                _ -> api.responses.text(exchange, 200, "Purged " + describe(purge) + ".");
         ClusterCommands commands = api.commands;
         commands.purge(
                 exchange,
@@ -95,6 +98,16 @@ public final class PurgeMethod {
                 purge.names(),
                 purge.isSoft(),
                 outcome -> commands.respond(exchange, outcome, confirmed));
+    }
+
+    /** Says how a request was understood: a plugin may mean more with a field of its own. */
+    private static String describe(PurgeBody purge) {
+        String first = purge.names().getFirst();
+        return switch (purge.target()) {
+            case KEYS -> "the page " + first;
+            case PREFIX, ALL -> "the pages that start with " + first;
+            case TAGS -> "by tag";
+        };
     }
 
     /** Returns the purge that a request describes; null if it describes no valid one. */
@@ -168,15 +181,13 @@ public final class PurgeMethod {
      * one for Varnish: {@code ((^|,)cat_1(,|$))|((^|,)cat_2(,|$))}.
      */
     private static @Nullable PurgeBody ofTags(String text, List<String> literal, boolean isSoft) {
-        String list =
-                text.replace("(^|,)", "")
-                        .replace("(,|$)", "")
-                        .replaceAll("[()]", "")
-                        .replaceAll("\\\\([^\\w])", "$1");
+        String plain = text.replace("(^|,)", "").replace("(,|$)", "");
+        String list = plain.replaceAll("[()]", "").replaceAll("\\\\([^\\w])", "$1");
         List<String> tags =
                 Stream.of(list.split("[|,\\s]+")).filter(tag -> !tag.isEmpty()).distinct().toList();
         boolean isList =
                 !tags.isEmpty()
+                        && !(plain.contains("|") && GROUP_IN_TAG.matcher(plain).find())
                         && tags.stream().allMatch(CacheTag::isValid)
                         && tags.stream().noneMatch(PurgeMethod::isPattern)
                         && tags.stream().noneMatch(tag -> tag.matches(".*[+?].*"));

@@ -311,6 +311,7 @@ class SitesTest {
                 "a.example.com; /p; ApiPlatform-Ban-Regex: x; 501; ''",
                 "a.example.com; /p/?; X-Purge-Method: regex; 501; ''",
                 "a.example.com; /.+/feed; Accept: */*; 501; ''",
+                "a.example.com; /; X-Cache-Tags: (^|,)cat_(1|2)(,|$); 501; ''",
                 "localhost:8080; /p; Accept: */*; 400; ''"
             })
     void aPurgeByMethodCoversWhatVisitorsGet(
