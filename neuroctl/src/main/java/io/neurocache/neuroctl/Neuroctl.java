@@ -73,7 +73,6 @@ public final class Neuroctl {
 
     /** Runs a command line and returns the exit code. */
     int run(List<String> args) {
-
         color = Color.of(args, environment, terminals.err());
         try {
             requireText(args);

@@ -33,7 +33,6 @@ final class HeadSlots {
     private final SizeClasses classes;
 
     HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses classes) {
-
         this.mappedMemory = mappedMemory;
 
         this.descriptors = descriptors;

@@ -497,7 +497,6 @@ final class ObjectStore {
     // A record for its brevity; descriptions are never compared.
     @SuppressWarnings("ArrayRecordComponent")
     record Description(byte[] key, byte[] meta, Extent[] table, long bodyLength, int bodyCrc) {
-
         /** Returns the number of bytes in the head slot after its header. */
         long headBytes() {
             return HeadSlots.tableBytes(table.length)

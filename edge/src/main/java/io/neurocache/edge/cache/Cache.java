@@ -164,7 +164,6 @@ public final class Cache {
     public void serve(Exchange exchange, CacheRequest request) {
         PeerRequestInfo peer = request.peer();
         if (peer == null) {
-
             new Lookup(this, exchange, request, 0).start();
         } else {
             counters.peerRequests.increment();

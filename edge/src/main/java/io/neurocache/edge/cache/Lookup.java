@@ -223,7 +223,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     }
 
     private void hit(HitDecision decision, long handle, StoredHead head, String detail) {
-
         ResponseStore store = cache.store;
         if (decision == HitDecision.SERVE_AND_REVALIDATE) {
             cache.fills.refresh(
@@ -291,7 +290,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
      */
     private void countMiss(MissReason reason) {
         if (attempts == 0 && request.peer() == null) {
-
             exchange.missed(reason);
         }
     }
@@ -543,7 +541,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
 
     @Override
     public void serve(FillResult result) {
-
         finish(() -> {
             cache.recorder.fetched(request, result);
             respond(
@@ -638,7 +635,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         long waitedNanos = cache.clock.nanoTime() - waitingSinceNanos;
         int count = attempts + 1 + (int) (waitedNanos / MAX_PAUSE.toNanos());
         if (!pause(count, next(count)::start)) {
-
             cache.responses.absent(exchange);
         }
     }

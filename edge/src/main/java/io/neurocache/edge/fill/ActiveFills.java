@@ -90,7 +90,6 @@ public final class ActiveFills {
             UncacheableKeys tooLarge,
             UncacheableKeys unread,
             RecentFills recent) {
-
         /** Records a response that is not stored, although the client gets only a part of it. */
         void recordWhole(
                 FillRequest request,

@@ -65,7 +65,6 @@ final class Validation implements AutoCloseable {
 
     /** Returns whether to serve it instead of a response with this status (RFC 5861 §4). */
     boolean canReplace(int status) {
-
         return StaleIfError.isFailure(status)
                 && stale.fallback() == StaleResponse.Fallback.ALLOWED
                 && StaleIfError.ERROR_RESPONSE.mayServe(

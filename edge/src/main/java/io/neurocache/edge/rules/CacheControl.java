@@ -62,7 +62,6 @@ public final class CacheControl {
             long maxStale,
             long minFresh,
             long staleIfError) {
-
         /** A request without directives. */
         public static final Request NONE =
                 new Request(false, false, false, ABSENT, ABSENT, ABSENT, ABSENT);
@@ -93,7 +92,6 @@ public final class CacheControl {
             long staleWhileRevalidate,
             long staleIfError,
             boolean targeted) {
-
         public Response {
             noCacheFields = List.copyOf(noCacheFields);
             privateFields = List.copyOf(privateFields);
@@ -185,7 +183,6 @@ public final class CacheControl {
      * @param malformed whether the name is followed by anything but a token or quoted string
      */
     private record Directive(String name, String argument, boolean malformed) {
-
         static Directive parse(String element) {
             int end = Tokens.tokenEnd(element, 0);
             String name = Tokens.lower(element.substring(0, end));

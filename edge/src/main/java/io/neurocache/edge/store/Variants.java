@@ -138,7 +138,6 @@ public final class Variants {
 
     /** Returns whether anything is stored under a key. */
     public boolean exists(byte[] key) {
-
         long handle = store.acquire(key);
         if (handle == Slab.NONE) {
             return false;
@@ -149,7 +148,6 @@ public final class Variants {
 
     /** Returns whether an object is a list of variants and not a response. */
     boolean isList(long handle) {
-
         return isList(store.slab().meta(handle));
     }
 

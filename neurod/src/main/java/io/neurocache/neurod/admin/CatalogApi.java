@@ -215,7 +215,6 @@ final class CatalogApi {
     }
 
     private static Entry entry(CacheEntry entry) {
-
         // The value comes from another member. This runs on Raft's event loop and must not fail.
         long expires = Math.min(entry.object().expires(), Long.MAX_VALUE / MILLIS_PER_SECOND);
         return new Entry(

@@ -101,7 +101,6 @@ final class SettingsReader {
     }
 
     private CacheObjective objective(Eviction eviction) {
-
         CacheObjective objective =
                 value(options.cache.objective, Values.oneOf(CacheObjective.class));
         if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
@@ -160,7 +159,6 @@ final class SettingsReader {
     /** Returns the Raft listen address. Without authentication it must be a loopback address. */
     private HostPort raftListen(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
-
         HostPort configured = value(options.node.raftListen, HostPort::parse);
         Nodes.Member member = nodes.find(id);
         HostPort listen = DEFAULT_RAFT_LISTEN;
@@ -182,7 +180,6 @@ final class SettingsReader {
     }
 
     private HostPort listen(Nodes nodes, int id) {
-
         Nodes.Member member = nodes.find(id);
         HostPort edge = member == null ? null : member.edge();
         return value(

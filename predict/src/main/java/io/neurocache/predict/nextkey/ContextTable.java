@@ -92,7 +92,6 @@ final class ContextTable {
         int victim = first;
         for (int at = first; at < first + WAYS * WORDS; at += WORDS) {
             if (contexts[at + TAG] == 0) {
-
                 return occupy(at, hash);
             }
             if (contexts[at + TOTAL] >>> 24 < contexts[victim + TOTAL] >>> 24) {

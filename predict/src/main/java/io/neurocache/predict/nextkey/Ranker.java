@@ -47,7 +47,6 @@ public final class Ranker {
     private long steps;
 
     public Ranker(RankerConfig config, List<CandidateSource> sources) {
-
         keyTable = new KeyTable(config.keys(), config.seed());
         sessions = new Sessions(config.sessions());
         requestHistory = new RequestHistory(config.sessions() * REQUESTS_PER_SESSION);
@@ -101,7 +100,6 @@ public final class Ranker {
      * @param resourceKind from the Content-Type, or {@link ResourceKind#ofKey}
      */
     public void learn(long client, long seconds, String key, ResourceKind resourceKind) {
-
         int slot = keyTable.admit(key, resourceKind);
         int reference = keyTable.reference(slot);
         long hash = keyTable.hash(slot);
@@ -128,7 +126,6 @@ public final class Ranker {
     private void learnStep(Session session, int reference) {
         Step step = step(session);
         if (!step.isFor(session)) {
-
             fill(step, session);
         }
         int right = step.indexOf(reference);

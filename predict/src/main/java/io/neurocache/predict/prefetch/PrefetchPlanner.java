@@ -128,7 +128,6 @@ public final class PrefetchPlanner {
 
     /** Prefetches or touches those of a client's likely next keys that are worth it. */
     public void decide(Ranking ranking) {
-
         for (int rank = 0; rank < ranking.size(); rank++) {
             consider(ranking.key(rank), ranking.probability(rank));
         }

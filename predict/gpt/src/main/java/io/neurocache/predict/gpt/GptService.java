@@ -188,7 +188,6 @@ public final class GptService implements BackgroundModel {
     }
 
     private void checkSpeed(long nanos, int requests) throws ModelException {
-
         checkedNanos += nanos;
         checkedRequests += requests;
         if (checkedRequests >= REQUESTS_PER_CHECK) {

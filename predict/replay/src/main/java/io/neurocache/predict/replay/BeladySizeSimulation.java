@@ -88,7 +88,6 @@ final class BeladySizeSimulation implements Simulation {
     }
 
     private void add(int key) {
-
         indexOf[key] = count;
         cached[count++] = key;
         used += trace.size(key);

@@ -133,7 +133,6 @@ public final class Replay {
     private record Run(CacheSize size, ReplayPolicy policy) {}
 
     private ReplayRow best(Trace trace, Run run) {
-
         long capacity = run.size().capacity(trace);
         long simulated = Math.max(1, (long) (capacity * trace.sampling()));
         return run.policy().simulations(trace, simulated, options).stream()

@@ -113,7 +113,6 @@ final class LeaderRequests {
             long deadlineNanos,
             long nowNanos,
             Consumer<Reply> callback) {
-
         Request withId;
         try {
             withId = request.apply(nextId++);

@@ -143,7 +143,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         inFlight--;
         Check.invariant(inFlight >= 0, "more replies than requests", inFlight);
         if (!(reply instanceof Reply.NotLeader)) {
-
             metrics.record(
                     pendingRequest.request(), driver.nanoTime() - pendingRequest.receivedNanos());
         }

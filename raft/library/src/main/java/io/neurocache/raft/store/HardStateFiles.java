@@ -78,7 +78,6 @@ final class HardStateFiles implements Closeable {
             int generation,
             long sealedIndex,
             long sealedTerm) {
-
         Content with(HardState newHardState) {
             return new Content(
                     logId, sequence + 1, newHardState, generation, sealedIndex, sealedTerm);
