@@ -242,13 +242,7 @@ public final class KvStateMachine {
     private KvResult apply(long index, EdgeRequest.EdgeWrite request) {
         return switch (request) {
             case EdgeRequest.Purge purge ->
-                    purgeOnce(
-                            index,
-                            purge.nonce() == 0
-                                    ? WriteId.NONE
-                                    : new WriteId("purge " + purge.nonce(), 1),
-                            purge,
-                            () -> catalog.purge(index, purge));
+                    purgeOnce(index, writeId(purge), purge, () -> catalog.purge(index, purge));
             case EdgeRequest.Supersede upload ->
                     purgeOnce(
                             index,
@@ -275,6 +269,14 @@ public final class KvStateMachine {
             }
             case EdgeRequest.Prefetch prefetch -> new KvResult.Prefetch(index, prefetch);
         };
+    }
+
+    /** The hash keeps a client that uses a nonce again from losing another purge. */
+    private static WriteId writeId(EdgeRequest.Purge purge) {
+        int hash = List.of(purge.target().text(), purge.names(), purge.isSoft()).hashCode();
+        return purge.nonce() == 0
+                ? WriteId.NONE
+                : new WriteId("purge " + purge.nonce() + " " + hash, 1);
     }
 
     /**

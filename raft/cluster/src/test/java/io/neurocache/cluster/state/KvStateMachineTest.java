@@ -71,7 +71,7 @@ class KvStateMachineTest {
         exchange(purge.formatted(7), first);
         assertNotNull(rig.machine.cacheEntry(ByteString.utf8("a")));
 
-        rig.ask(purge.formatted(8));
+        rig.ask(purge.formatted(7).replace("\"a\"", "\"a\",\"b\""));
         assertNull(rig.machine.cacheEntry(ByteString.utf8("a")));
     }
 
