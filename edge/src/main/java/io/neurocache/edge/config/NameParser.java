@@ -1,5 +1,6 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Tokens;
@@ -92,7 +93,8 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
      * @throws IllegalArgumentException if no site has the host
      */
     public List<String> pagesOf(String authority, String target) {
-        if (authority.isEmpty() || !routes.serves(authority)) {
+        Check.argument(!authority.isEmpty(), "the request has no Host");
+        if (!routes.serves(authority)) {
             throw noSite(authority);
         }
         return Stream.of(authority, HostMap.normalized(authority))

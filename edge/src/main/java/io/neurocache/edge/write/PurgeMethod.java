@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PurgeMethod {
     private static final Set<String> NAMES = Set.of("PURGE", "BAN", "PURGEKEYS");
     private static final String ANYTHING = ".*";
+    private static final int MAX_SHOWN = 4;
 
     /** Marks a regular expression. Literal characters of this kind are percent-encoded in a URL. */
     private static final String PATTERN_MARKS = "\\^$|[]{}*";
@@ -90,7 +91,7 @@ public final class PurgeMethod {
             return;
         }
         Consumer<Cluster.Outcome.Done> confirmed =
-                _ -> api.responses.text(exchange, 200, "Purged " + describe(purge) + ".");
+                _ -> api.responses.text(exchange, 200, describe(purge));
         ClusterCommands commands = api.commands;
         commands.purge(
                 exchange,
@@ -102,12 +103,22 @@ public final class PurgeMethod {
 
     /** Says how a request was understood: a plugin may mean more with a field of its own. */
     private static String describe(PurgeBody purge) {
-        String first = purge.names().getFirst();
-        return switch (purge.target()) {
-            case KEYS -> "the page " + first;
-            case PREFIX, ALL -> "the pages that start with " + first;
-            case TAGS -> "by tag";
-        };
+        String kind =
+                switch (purge.target()) {
+                    case KEYS -> "pages";
+                    case PREFIX, ALL -> "prefixes";
+                    case TAGS -> "tags";
+                };
+        List<String> names = purge.names();
+        String shown =
+                names.equals(List.of(CacheKey.ALL_PAGES))
+                        ? "those of all sites"
+                        : String.join(" ", names.subList(0, Math.min(names.size(), MAX_SHOWN)));
+        return (purge.isSoft() ? "Marked as stale, " : "Purged ")
+                + kind
+                + ": "
+                + shown
+                + (names.size() > MAX_SHOWN ? " and more" : "");
     }
 
     /** Returns the purge that a request describes; null if it describes no valid one. */

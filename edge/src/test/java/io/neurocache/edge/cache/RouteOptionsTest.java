@@ -478,6 +478,8 @@ class RouteOptionsTest {
                 String token = "Authorization: Bearer a-token-for-the-tests-0123";
                 String response = rig.ask("BAN", "a", "/", field, token);
                 assertEquals(200, status(response), response);
+                assertTrue(
+                        response.contains(field.endsWith(".*") ? "all sites" : "tags: "), response);
                 rig.ask("GET", "a", "/p");
                 assertEquals(purges ? 2 : 1, origin.requests().size());
             }
