@@ -48,7 +48,12 @@ die() {
 # Checks the command line, too, because the process id may have been reused. The process starts as a script.
 alive() {
   kill -0 "$1" 2>/dev/null || return 1
-  [ ! -r "/proc/$1/cmdline" ] || grep -asqE 'neurod|playground' "/proc/$1/cmdline"
+  ! grep -sq '^State:.Z' "/proc/$1/status" || return 1
+  # The command line is empty while a process starts another program.
+  case $(tr -d '\0' 2>/dev/null <"/proc/$1/cmdline") in
+    '' | *neurod* | *playground*) ;;
+    *) return 1 ;;
+  esac
 }
 
 running_pid() {
