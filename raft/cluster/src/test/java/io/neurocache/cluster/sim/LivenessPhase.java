@@ -48,7 +48,10 @@ final class LivenessPhase {
         life.await(
                 "some edges get no lease",
                 CONVERGED_SECONDS,
-                () -> isInOneState() && areAllLeased());
+                () ->
+                        life.hosts().stream().noneMatch(SimHost::isCutOff)
+                                && isInOneState()
+                                && areAllLeased());
         life.edges().check(life.members());
         life.await(
                 "the servers do not reach the same state",

@@ -47,6 +47,7 @@ public final class SimHost implements ClusterListener {
     private boolean interruptsNextSnapshot;
     private boolean isDamagedInUse;
     private int cutsLeft;
+    private long healedNanos;
     private long lastRound;
     private @Nullable SimProcess process;
     private @Nullable SimulatedServer server;
@@ -323,7 +324,14 @@ public final class SimHost implements ClusterListener {
     private void cutOff() {
         long start = random.nextInt(50) * World.MILLI;
         world.after(start, () -> network.isolate(id));
-        world.after(start + random.between(500, 3_000) * World.MILLI, network::heal);
+        long end = start + random.between(500, 3_000) * World.MILLI;
+        healedNanos = world.nowNanos() + end;
+        world.after(end, network::heal);
+    }
+
+    /** Returns whether a cut of {@link #cutOffTwice} is about to begin or has not ended. */
+    boolean isCutOff() {
+        return world.nowNanos() < healedNanos;
     }
 
     /** Returns whether the server must be removed and added again, because it lost its disk. */
