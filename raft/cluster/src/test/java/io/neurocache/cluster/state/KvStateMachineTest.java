@@ -1,6 +1,7 @@
 package io.neurocache.cluster.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -73,6 +74,12 @@ class KvStateMachineTest {
 
         rig.ask(purge.formatted(7).replace("\"a\"", "\"a\",\"b\""));
         assertNull(rig.machine.cacheEntry(ByteString.utf8("a")));
+    }
+
+    @Test
+    void theSamePurgeWithAnotherNonceIsNoRetry() {
+        String purge = "{\"id\":1,\"op\":\"purge\",\"keys\":[\"a\"],\"nonce\":%d}";
+        assertNotEquals(rig.ask(purge.formatted(7)), rig.ask(purge.formatted(8)));
     }
 
     @Test
