@@ -1,0 +1,37 @@
+package io.neurocache.predict.forecast;
+
+import io.neurocache.predict.forecast.History.HalfLife;
+import java.util.List;
+
+/**
+ * The rule {@code rate}: visits will go on at their recent rate. It is the baseline for the models,
+ * and replaces them if they fail. Safe from any thread.
+ */
+public final class RateAgent implements Agent {
+    @Override
+    public float[] refreshWorth(List<Expiry> batch, double now) {
+        float[] worth = new float[batch.size()];
+        for (int i = 0; i < worth.length; i++) {
+            worth[i] = (float) visits(batch.get(i).history(), now, batch.get(i).lifetime());
+        }
+        return worth;
+    }
+
+    @Override
+    public float[] keepWorth(List<History> batch, double now, double horizon) {
+        float[] worth = new float[batch.size()];
+        for (int i = 0; i < worth.length; i++) {
+            worth[i] = (float) batch.get(i).rate(HalfLife.THREE_DAYS, now);
+        }
+        return worth;
+    }
+
+    @Override
+    public double chance(History history, double now, double seconds) {
+        return -Math.expm1(-visits(history, now, seconds));
+    }
+
+    private static double visits(History history, double now, double seconds) {
+        return history.rate(HalfLife.EIGHT_HOURS, now) * seconds;
+    }
+}
