@@ -27,7 +27,7 @@ final class JsonFormat implements LogFormat {
         }
         // A server's other messages, which Caddy writes to the same log, have no status.
         return found.get(LogField.STATUS).isEmpty()
-                ? new LogEntry(LogEntry.Kind.OTHER_METHOD, -1, "", "", -1, -1)
+                ? new LogEntry(LogEntry.Kind.OTHER_METHOD, -1, "", "", -1, -1, false, "")
                 : LogEntry.of(found);
     }
 

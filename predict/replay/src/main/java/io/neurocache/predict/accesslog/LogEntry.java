@@ -1,5 +1,6 @@
 package io.neurocache.predict.accesslog;
 
+import io.neurocache.base.Crawlers;
 import java.time.DateTimeException;
 import java.util.Locale;
 import java.util.Set;
@@ -17,8 +18,18 @@ import org.jspecify.annotations.Nullable;
  * @param bytes size of the response, or {@link #UNKNOWN}
  * @param micros how long the server or its origin took, or {@link #UNKNOWN}, also if the response
  *     came from a cache
+ * @param isCrawler whether the user agent is that of a crawler
+ * @param referrer host, path and query of the page that caused the request; empty if unknown
  */
-public record LogEntry(Kind kind, long time, String client, String key, long bytes, long micros) {
+public record LogEntry(
+        Kind kind,
+        long time,
+        String client,
+        String key,
+        long bytes,
+        long micros,
+        boolean isCrawler,
+        String referrer) {
     /** A time, size or duration that the log does not have. */
     public static final long UNKNOWN = -1;
 
@@ -69,7 +80,9 @@ public record LogEntry(Kind kind, long time, String client, String key, long byt
                     values.get(LogField.CLIENT),
                     url.isEmpty() ? "" : key(url, values),
                     status == 304 ? UNKNOWN : bytes,
-                    micros(values));
+                    micros(values),
+                    Crawlers.matches(values.get(LogField.USER_AGENT)),
+                    referrer(values.get(LogField.REFERRER)));
         } catch (NumberFormatException | DateTimeException e) {
             return null;
         }
@@ -106,12 +119,21 @@ public record LogEntry(Kind kind, long time, String client, String key, long byt
         if (scheme > 0 && url.charAt(0) != '/') {
             return url.substring(scheme + 3);
         }
-        String host = values.get(LogField.HOST);
-        int port = host.lastIndexOf(':');
-        String name = port < 0 || host.endsWith("]") ? host : host.substring(0, port);
         String query = url.indexOf('?') < 0 ? values.get(LogField.QUERY) : "";
         String separator = query.isEmpty() || query.startsWith("?") ? "" : "?";
-        return name.toLowerCase(Locale.ROOT) + url + separator + query;
+        return hostName(values.get(LogField.HOST)) + url + separator + query;
+    }
+
+    private static String referrer(String url) {
+        int scheme = url.indexOf("://");
+        int path = scheme < 0 ? -1 : url.indexOf('/', scheme + 3);
+        return path < 0 ? "" : hostName(url.substring(scheme + 3, path)) + url.substring(path);
+    }
+
+    private static String hostName(String host) {
+        int port = host.lastIndexOf(':');
+        return (port < 0 || host.endsWith("]") ? host : host.substring(0, port))
+                .toLowerCase(Locale.ROOT);
     }
 
     private static long micros(LogValues values) {

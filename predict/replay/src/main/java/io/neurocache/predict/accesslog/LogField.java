@@ -36,6 +36,13 @@ enum LogField {
             "%{host}i",
             "%v",
             "%V"),
+    REFERRER("referer", "request.headers.Referer", "http_referer", "cs(Referer)", "%{referer}i"),
+    USER_AGENT(
+            "user_agent",
+            "request.headers.User-Agent",
+            "http_user_agent",
+            "cs(User-Agent)",
+            "%{user-agent}i"),
     STATUS("status", "sc-status", "%s"),
     BYTES("size", "bytes", "body_bytes_sent", "bytes_sent", "sc-bytes", "%b", "%B", "%O"),
     SECONDS(

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lines with values between fixed texts, described in the notation of nginx, or of Apache and
- * varnishncsa. What follows the last value is ignored.
+ * varnishncsa. What follows the last value is ignored, except the two fields that the combined
+ * format adds.
  */
 final class TextFormat implements LogFormat {
     /** {@code $name}, {@code ${name}}, {@code %s}, {@code %>s}, {@code %{name}i}. */
@@ -97,7 +98,18 @@ final class TextFormat implements LogFormat {
             found.set(value.slot(), line.substring(at, end));
             at = end + value.end().length();
         }
+        readCombined(line, at);
         return LogEntry.of(found);
+    }
+
+    /** Reads the referrer and the user agent, if they follow in quotes. */
+    private void readCombined(String line, int at) {
+        int between = line.startsWith(" \"", at) ? end(line, at + 2, "\" \"") : -1;
+        int end = between < 0 ? -1 : end(line, between + 3, "\"");
+        if (end >= 0) {
+            found.set(LogValues.slot("%{referer}i"), line.substring(at + 2, between));
+            found.set(LogValues.slot("%{user-agent}i"), line.substring(between + 3, end));
+        }
     }
 
     /** Returns where a value ends; in quotes, it may have more quotes after a backslash. */

@@ -36,6 +36,11 @@ final class AccessLog {
     private long line;
     private long badLines;
 
+    /** The host in most referrers so far, and its lead, by the vote of Boyer and Moore. */
+    private String site = "";
+
+    private long siteLead;
+
     AccessLog(String name, InputStream in, LogFormat format, TraceBuilder trace) {
         this.name = name;
         this.in = new LineReader(in);
@@ -89,8 +94,24 @@ final class AccessLog {
                     entry.key().getBytes(StandardCharsets.ISO_8859_1),
                     entry.bytes(),
                     entry.micros());
+            trace.describe(
+                    entry.isCrawler(), referrer(entry).getBytes(StandardCharsets.ISO_8859_1));
         } else {
             trace.skipped.merge(entry.kind(), 1L, Long::sum);
         }
+    }
+
+    /** Returns a referrer as a key. In a log without hosts, the most frequent one is the site's. */
+    private String referrer(LogEntry entry) {
+        int path = entry.referrer().indexOf('/');
+        if (path < 0 || !entry.key().startsWith("/")) {
+            return entry.referrer();
+        }
+        String host = entry.referrer().substring(0, path);
+        if (siteLead == 0) {
+            site = host;
+        }
+        siteLead += host.equals(site) ? 1 : -1;
+        return host.equals(site) ? entry.referrer().substring(path) : "";
     }
 }

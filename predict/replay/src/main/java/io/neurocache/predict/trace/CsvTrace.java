@@ -11,10 +11,10 @@ import java.util.List;
 /**
  * Reads CSV files (RFC 4180) with the columns {@code time,client,key,size}.
  *
- * <p>A header may name the columns in any order; only {@code key} is required. Without a header,
- * the file must have these four. All fields except the key may be empty, if the time, client or
- * size is unknown. Lines may end in CR LF or LF, and empty ones are skipped. The first invalid line
- * is an error.
+ * <p>A header may name the columns in any order; only {@code key} is required. It may add {@code
+ * crawler} (1 or 0) and {@code referrer} (a key). Without a header, the file must have these four.
+ * All fields except the key may be empty, if the time, client or size is unknown. Lines may end in
+ * CR LF or LF, and empty ones are skipped. The first invalid line is an error.
  */
 final class CsvTrace {
     private static final List<String> COLUMNS = List.of("time", "client", "key", "size");
@@ -75,6 +75,9 @@ final class CsvTrace {
                     field(header, "key").getBytes(ISO_8859_1),
                     size.isEmpty() ? TraceBuilder.NO_SIZE : number(size, size.length(), "size"),
                     LogEntry.UNKNOWN);
+            trace.describe(
+                    field(header, "crawler").equals("1"),
+                    field(header, "referrer").getBytes(ISO_8859_1));
         }
     }
 

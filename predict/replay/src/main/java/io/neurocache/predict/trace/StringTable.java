@@ -26,17 +26,31 @@ final class StringTable {
         return size;
     }
 
-    /** Returns the number of a string, which is added if it is new. */
-    int number(byte[] text) {
-        long hash = hash(text);
+    /** Returns the number of a string, or -1 if it is unknown. */
+    int find(byte[] text) {
+        return slots[slot(text, hash(text))] - 1;
+    }
+
+    /** Returns the slot of a string, or the empty one in which it belongs. */
+    private int slot(byte[] text, long hash) {
         int mask = slots.length - 1;
         int slot = (int) hash & mask;
         for (; slots[slot] != 0; slot = (slot + 1) & mask) {
             int number = slots[slot] - 1;
             if (hashes[number] == hash
                     && Arrays.equals(pool, start(number), ends[number], text, 0, text.length)) {
-                return number;
+                break;
             }
+        }
+        return slot;
+    }
+
+    /** Returns the number of a string, which is added if it is new. */
+    int number(byte[] text) {
+        long hash = hash(text);
+        int slot = slot(text, hash);
+        if (slots[slot] != 0) {
+            return slots[slot] - 1;
         }
         append(text, hash);
         slots[slot] = size;

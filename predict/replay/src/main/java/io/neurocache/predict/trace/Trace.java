@@ -3,7 +3,7 @@ package io.neurocache.predict.trace;
 import io.neurocache.predict.accesslog.LogEntry;
 
 /**
- * A sequence of requests, stored by column: time, client and key.
+ * A sequence of requests, stored by column: time, client, key and referrer.
  *
  * <p>Keys and clients are numbered by first appearance. An object has one size, the largest in the
  * source. If the source has no sizes, all are 1; if only some are missing, those are the mean of
@@ -17,6 +17,9 @@ public final class Trace {
 
     /** The client of requests from a source without clients. */
     public static final int NO_CLIENT = -1;
+
+    /** The referrer of requests that have none among the earlier keys. */
+    public static final int NO_KEY = -1;
 
     /** Lower times are ticks of the source: 1985, in seconds since the epoch. */
     private static final long EARLIEST_CLOCK = 473_385_600L;
@@ -66,6 +69,16 @@ public final class Trace {
     /** Returns the requested key, a number below {@link #keys}. */
     public int key(int request) {
         return columns.key[request];
+    }
+
+    /** Returns whether a request came from a crawler; false if the source does not show it. */
+    public boolean isCrawler(int request) {
+        return (columns.source[request] & 1) != 0;
+    }
+
+    /** Returns the key of the page that caused a request, or {@link #NO_KEY}. */
+    public int referrer(int request) {
+        return columns.source[request] >> 1;
     }
 
     /** Returns the size of a key's object in bytes, at least 1. */

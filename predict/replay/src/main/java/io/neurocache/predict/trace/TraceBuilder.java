@@ -21,7 +21,7 @@ public final class TraceBuilder {
     public static final long NO_SIZE = AccessRecord.UNKNOWN_BYTES;
 
     private static final int NO_LIMIT = Integer.MAX_VALUE;
-    private static final int REMOVED = -1;
+    private static final int REMOVED = Trace.NO_KEY;
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     final String name;
@@ -31,6 +31,10 @@ public final class TraceBuilder {
     long[] time = new long[1 << 10];
     int[] client = new int[1 << 10];
     int[] key = new int[1 << 10];
+
+    /** By request: the key of its referrer, shifted left, and 1 for a crawler. */
+    int[] source = new int[1 << 10];
+
     int requests;
 
     /** By key: the largest size seen, + 1 until the trace is built; 0 means unknown. */
@@ -69,6 +73,9 @@ public final class TraceBuilder {
     /** Whether requests are far from the order of their times, as in rotated logs. */
     boolean isMixed;
 
+    /** Whether the request that was added last is in the sample. */
+    private boolean isLastKept;
+
     private int maxRequests = NO_LIMIT;
     private int maxNameBytes = NO_LIMIT;
 
@@ -100,6 +107,21 @@ public final class TraceBuilder {
                 LogEntry.UNKNOWN);
     }
 
+    /**
+     * Describes the request that was added last.
+     *
+     * @param referrer the key of the page that caused it; ignored unless it was requested before
+     */
+    public void describe(boolean isCrawler, String referrer) {
+        describe(isCrawler, referrer.getBytes(StandardCharsets.UTF_8));
+    }
+
+    void describe(boolean isCrawler, byte[] referrer) {
+        if (isLastKept) {
+            source[requests - 1] = keys.find(referrer) << 1 | (isCrawler ? 1 : 0);
+        }
+    }
+
     /** Adds a daemon's access record. */
     void add(AccessRecord access) {
         add(
@@ -112,7 +134,8 @@ public final class TraceBuilder {
 
     /** Adds a request; {@code took} is in microseconds, or {@link LogEntry#UNKNOWN}. */
     void add(long atTime, byte[] byClient, byte[] forKey, long bytes, long took) {
-        if (halvings > 0 && !isSampled(StringTable.hash(forKey))) {
+        isLastKept = halvings == 0 || isSampled(StringTable.hash(forKey));
+        if (!isLastKept) {
             removedRequests++;
             removedBytes += Math.max(0, bytes);
             removedSized += bytes == NO_SIZE ? 0 : 1;
@@ -132,6 +155,7 @@ public final class TraceBuilder {
         }
         if (requests >= maxRequests || keys.bytes() + clients.bytes() >= maxNameBytes) {
             halve();
+            isLastKept = isSampled(StringTable.hash(forKey));
         }
     }
 
@@ -142,6 +166,7 @@ public final class TraceBuilder {
             time = Arrays.copyOf(time, requests * 2);
             client = Arrays.copyOf(client, requests * 2);
             key = Arrays.copyOf(key, requests * 2);
+            source = Arrays.copyOf(source, requests * 2);
         }
         if (forKey >= sizes.length) {
             sizes = Arrays.copyOf(sizes, Math.max(forKey + 1, sizes.length * 2));
@@ -149,6 +174,7 @@ public final class TraceBuilder {
         time[requests] = atTime;
         client[requests] = byClient;
         key[requests] = forKey;
+        source[requests] = Trace.NO_KEY << 1;
         requests++;
         sizes[forKey] = Math.max(sizes[forKey], bytes + 1);
         sized |= bytes != NO_SIZE;
@@ -217,6 +243,8 @@ public final class TraceBuilder {
             } else {
                 time[kept] = time[i];
                 client[kept] = Trace.NO_CLIENT;
+                int referrer = source[i] < 0 ? Trace.NO_KEY : numbers[source[i] >> 1];
+                source[kept] = referrer << 1 | (source[i] & 1);
                 key[kept++] = number;
             }
         }
@@ -251,6 +279,8 @@ public final class TraceBuilder {
         long[] oldTime = time;
         int[] oldClient = client;
         int[] oldKey = key;
+        int[] oldSource = source;
+        source = new int[requests];
         time = new long[requests];
         client = new int[requests];
         key = new int[requests];
@@ -259,6 +289,7 @@ public final class TraceBuilder {
             time[i] = oldTime[from];
             client[i] = oldClient[from];
             key[i] = oldKey[from];
+            source[i] = oldSource[from];
         }
     }
 }

@@ -16,7 +16,14 @@ class CombinedFormatTest {
     void theCombinedFormatIsParsed() {
         assertEquals(
                 new LogEntry(
-                        LogEntry.Kind.CACHEABLE, 1_760_129_736L, "192.0.2.7", "/a?b=c", 23, -1),
+                        LogEntry.Kind.CACHEABLE,
+                        1_760_129_736L,
+                        "192.0.2.7",
+                        "/a?b=c",
+                        23,
+                        -1,
+                        false,
+                        ""),
                 parse("192.0.2.7 - -" + WHEN + "\"GET /a?b=c HTTP/1.1\" 206 23 \"r\" \"a b\""));
     }
 

@@ -43,7 +43,14 @@ class LogFormatTest {
                     + "\"resp_headers\":{\"Server\":[\"Caddy\"]";
         assertEquals(
                 new LogEntry(
-                        Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a?b=1&c", 2326, 12_500),
+                        Kind.CACHEABLE,
+                        TIME,
+                        "192.0.2.7",
+                        "example.com/a?b=1&c",
+                        2326,
+                        12_500,
+                        false,
+                        ""),
                 only(start + "}}"));
         assertEquals(Kind.PRIVATE, only(start + ",\"Set-Cookie\":[\"REDACTED\"]}}").kind());
         assertEquals(
@@ -61,7 +68,8 @@ class LogFormatTest {
                     + "\"host\":\"example.com\",\"uri\":\"/a\",\"status\":200,\"bytes\":23,"
                     + "\"duration\":0.004000,\"cache\":\"%s\"}";
         assertEquals(
-                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a", 23, 4_000),
+                new LogEntry(
+                        Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a", 23, 4_000, false, ""),
                 only(line.formatted("miss")));
         assertEquals(-1, only(line.formatted("hit")).micros());
         assertEquals(Kind.PRIVATE, only(line.formatted("pass")).kind());
@@ -70,7 +78,7 @@ class LogFormatTest {
     @Test
     void jsonOfNginxUsesTheNamesOfItsVariables() {
         assertEquals(
-                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "/a", 23, 7_000),
+                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "/a", 23, 7_000, false, ""),
                 only(
                         "{\"time_iso8601\":\"2025-10-10T15:55:36+02:00\",\"remote_addr\":\"192.0.2.7\",\"remote_user\":\"\",\"request\":\"GET"
                             + " /a HTTP/1.1\","
@@ -82,7 +90,14 @@ class LogFormatTest {
     void cloudFrontSeparatesFieldsByTabs() {
         assertEquals(
                 new LogEntry(
-                        Kind.CACHEABLE, TIME, "192.0.2.7", "www.example.com/a?b", 2326, 80_000),
+                        Kind.CACHEABLE,
+                        TIME,
+                        "192.0.2.7",
+                        "www.example.com/a?b",
+                        2326,
+                        80_000,
+                        false,
+                        ""),
                 only(
                         CLOUDFRONT
                                 + "2025-10-10\t13:55:36\tFRA2-C1\t2326\t192.0.2.7\tGET"
@@ -93,7 +108,7 @@ class LogFormatTest {
     @Test
     void iisCountsMilliseconds() {
         assertEquals(
-                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "/a?b=1", 2326, 80_000),
+                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "/a?b=1", 2326, 80_000, false, ""),
                 only(
                         IIS
                                 + "2025-10-10 13:55:36 192.0.2.1 GET /a b=1 80 - 192.0.2.7"
@@ -136,7 +151,8 @@ class LogFormatTest {
             })
     void theNotationOfServersIsUnderstood(String notation, String line) {
         assertEquals(
-                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a", 23, 7_000),
+                new LogEntry(
+                        Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a", 23, 7_000, false, ""),
                 LogFormat.of(notation).parse(line));
     }
 

@@ -46,6 +46,34 @@ class TraceReaderTest {
     }
 
     @Test
+    void csvMayNameCrawlersAndReferrers() throws IOException {
+        Trace trace = read("key,crawler,referrer\n/a,1,\n/b,0,/a\n/b,0,/unknown\n");
+        assertTrue(trace.isCrawler(0));
+        assertFalse(trace.isCrawler(1));
+        assertEquals(Trace.NO_KEY, trace.referrer(0));
+        assertEquals(trace.key(0), trace.referrer(1));
+        assertEquals(Trace.NO_KEY, trace.referrer(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "example.org "})
+    void aLogShowsCrawlersAndReferrersOfItsOwnSite(String host) throws IOException {
+        String start = host + "192.0.2.1 - - [01/Aug/1995:00:00:01 -0400] \"GET ";
+        Trace trace =
+                read(
+                        start
+                                + "/ HTTP/1.0\" 200 1 \"-\" \"Googlebot/2.1\"\n"
+                                + start
+                                + "/a HTTP/1.0\" 200 1 \"https://example.org/\" \"Firefox\"\n"
+                                + start
+                                + "/b HTTP/1.0\" 200 1 \"https://example.com/\" \"Firefox\"\n");
+        assertTrue(trace.isCrawler(0));
+        assertFalse(trace.isCrawler(1));
+        assertEquals(trace.key(0), trace.referrer(1));
+        assertEquals(Trace.NO_KEY, trace.referrer(2));
+    }
+
+    @Test
     void emptyFieldsAreUnknown() throws IOException {
         Trace trace = read("time,client,key,size\n,,0,\n,,1,\n,,0,\n");
         assertEquals(Trace.NO_TIME, trace.time(0));

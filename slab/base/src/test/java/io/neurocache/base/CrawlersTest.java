@@ -1,0 +1,34 @@
+package io.neurocache.base;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CrawlersTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Mozilla/5.0 (compatible; Googlebot/2.1)",
+                "GPTBot",
+                "Baiduspider",
+                "Mozilla/5.0 (compatible; Example/1.0; +https://example.com/about)"
+            })
+    void crawlersAreRecognized(String userAgent) {
+        assertTrue(Crawlers.matches(userAgent));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "bo",
+                "curl/8.5.0",
+                "Mozilla/5.0 (X11; Linux x86_64; rv:130.0) Gecko/20100101 Firefox/130.0",
+                "Mozilla/5.0 (Linux; Android 10; CUBOT X30) Chrome/120.0 Mobile Safari/537.36"
+            })
+    void otherClientsAreNot(String userAgent) {
+        assertFalse(Crawlers.matches(userAgent));
+    }
+}
