@@ -62,10 +62,6 @@ test("eviction rules name the one in use", () => {
         { name: "Learned", isLive: false, hitRatio: 0.9 },
         { name: "LRU", isLive: true, hitRatio: 0.8 },
     ]);
-    const agent = { policy_live: "learned", policy_hit_ratio: 0.9, agent_saving_ratio: 0.1 };
-    expect(evictionRules([{ predict: agent }])).toEqual([
-        { name: "Learned and agent", isLive: true, hitRatio: 0.9 },
-    ]);
 });
 
 test("reasons of misses are shares of the time range", () => {

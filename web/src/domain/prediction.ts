@@ -103,9 +103,7 @@ const RULES = [
 /** Compares the eviction rules by their hit ratios for sampled keys, averaged over the nodes. */
 export function evictionRules(all: readonly (Metrics | null)[]): EvictionRule[] {
     const live = all.map((each) => metricText(each, "predict", "policy_live")).find(Boolean);
-    const hasAgent = all.some((each) => (metric(each, "predict.agent_saving_ratio") ?? 0) > 0);
-    return RULES.flatMap(([id, label, field]) => {
-        const name = id === "learned" && hasAgent ? `${label} and agent` : label;
+    return RULES.flatMap(([id, name, field]) => {
         const known = all
             .map((each) => metric(each, `predict.${field}`))
             .filter((value) => value !== null);

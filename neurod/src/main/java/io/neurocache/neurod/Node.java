@@ -24,7 +24,6 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
-import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -33,11 +32,9 @@ import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
-import io.neurocache.neurod.training.EvictionTrainer;
 import io.neurocache.neurod.training.ModelPublisher;
 import io.neurocache.neurod.training.NodeHost;
 import io.neurocache.neurod.training.TrainingScheduler;
-import io.neurocache.predict.record.SampledRecorder;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.RecoveryReport;
 import io.neurocache.slab.SlabConfig;
@@ -161,8 +158,6 @@ final class Node implements AutoCloseable {
             open.add("prediction", prediction::close);
             Optional<TrainingScheduler> training = startTraining(data, prediction);
             training.ifPresent(scheduler -> open.add("training", scheduler::close));
-            startEvictionTrainer(data)
-                    .ifPresent(trainer -> open.add("eviction training", trainer::close));
 
             metrics =
                     new NodeMetrics(
@@ -289,7 +284,7 @@ final class Node implements AutoCloseable {
 
     private PredictionService startPrediction(DataDirectory data, RingObserver requests)
             throws StartException {
-        var storage = new PredictionService.Storage(data.record(), openWeek(data), data.models());
+        var storage = new PredictionService.Storage(data.record(), data.models());
         return DataDirectory.expendable(
                 "the access record",
                 data.record(),
@@ -303,17 +298,6 @@ final class Node implements AutoCloseable {
                                 events.objects()));
     }
 
-    private Optional<SampledRecorder> openWeek(DataDirectory data) throws StartException {
-        if (settings.eviction() != Eviction.PPO) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                DataDirectory.expendable(
-                        "the record of the eviction agent",
-                        data.week(),
-                        () -> SampledRecorder.open(data.week())));
-    }
-
     private Optional<TrainingScheduler> startTraining(
             DataDirectory data, PredictionService prediction) {
         ModelPublisher publisher = new ModelPublisher(edge::address, data.token(), raft);
@@ -321,17 +305,6 @@ final class Node implements AutoCloseable {
         return settings.training()
                 .map(options ->
                         TrainingScheduler.start(options, data.record(), data.models(), host));
-    }
-
-    private Optional<EvictionTrainer> startEvictionTrainer(DataDirectory data) {
-        return settings.training()
-                .filter(_ -> settings.eviction() == Eviction.PPO)
-                .map(options ->
-                        EvictionTrainer.start(
-                                options.program(),
-                                data.week(),
-                                settings.slabBytes(),
-                                eviction.scheduleFile()));
     }
 
     private Optional<AccessLog> openAccessLog() throws StartException {

@@ -11,12 +11,7 @@ public enum Eviction {
     /** Greedy-Dual-Size-Frequency: evicts large, rarely requested objects first. */
     GDSF(PolicyKind.GDSF),
     /** Evicts the object with the lowest value, learned from the times between requests. */
-    LEARNED(PolicyKind.LEARNED),
-    /**
-     * The learned policy, with an agent that lets the objects of some sites count more before and
-     * while their origins fail.
-     */
-    PPO(PolicyKind.LEARNED);
+    LEARNED(PolicyKind.LEARNED);
 
     private final PolicyKind kind;
 

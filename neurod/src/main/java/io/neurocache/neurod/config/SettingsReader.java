@@ -105,8 +105,7 @@ final class SettingsReader {
                 value(options.cache.objective, Values.oneOf(CacheObjective.class));
         if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
             configErrors.add(
-                    options.cache.objective.source(),
-                    "only --eviction learned and ppo have an objective");
+                    options.cache.objective.source(), "only --eviction learned has an objective");
         }
         return objective == null ? CacheObjective.HITS : objective;
     }

@@ -10,11 +10,8 @@ import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.ValueTables;
-import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ValueTablesFile;
-import io.neurocache.predict.model.WeightSchedule;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,18 +33,13 @@ public final class EvictionManager {
     /** A crash loses at most this much learning. The value model changes little in that time. */
     private static final Duration SAVE_PERIOD = Duration.ofMinutes(5);
 
-    private static final String SCHEDULE = "schedule";
-    private static final int MAX_SCHEDULE_BYTES = 64 << 10;
-
     private final Eviction eviction;
     private final CacheObjective objective;
     private final long slabBytes;
     private final Path file;
-    private final Path scheduleFile;
+
     private long savedNanos = System.nanoTime();
     private volatile @Nullable PolicyEviction running;
-    private volatile WeightSchedule schedule = WeightSchedule.NONE;
-    private @Nullable String scheduleText;
 
     /**
      * Creates a manager for a slab of this size.
@@ -59,7 +51,6 @@ public final class EvictionManager {
         this.objective = objective;
         this.slabBytes = slabBytes;
         this.file = file;
-        this.scheduleFile = file.resolveSibling(SCHEDULE);
     }
 
     public EvictionPolicy open(ObjectWords words) {
@@ -78,7 +69,7 @@ public final class EvictionManager {
                         new OriginWeights(weights, Clock.system(ZoneId.systemDefault())),
                         slabBytes);
         running = adapter;
-        followAgent(adapter);
+
         return adapter;
     }
 
@@ -98,62 +89,11 @@ public final class EvictionManager {
     }
 
     /**
-     * Uses what the agent has learned, if its file has changed. Anything else in it is reported
-     * once.
-     */
-    private void followAgent(PolicyEviction policy) {
-        if (eviction != Eviction.PPO) {
-            return;
-        }
-        String text;
-        try {
-            text =
-                    Files.size(scheduleFile) > MAX_SCHEDULE_BYTES
-                            ? "larger than " + MAX_SCHEDULE_BYTES + " bytes"
-                            : Files.readString(scheduleFile);
-        } catch (NoSuchFileException _) {
-            text = "";
-        } catch (IOException e) {
-            text = e.toString();
-        }
-        if (text.equals(scheduleText)) {
-            return;
-        }
-        scheduleText = text;
-        WeightSchedule next = WeightSchedule.NONE;
-        try {
-            next = text.isEmpty() ? next : WeightSchedule.parse(text);
-            LOG.info(
-                    "{} of the eviction agent is active",
-                    next.sites().isEmpty() ? "no schedule" : "a new schedule");
-        } catch (ModelException e) {
-            LOG.warn("ignoring {}: {}", scheduleFile, e.getMessage());
-        }
-        schedule = next;
-        policy.setSchedule(next);
-    }
-
-    /**
-     * Returns the file that the trainer of the agent writes, beside the one with the learned state.
-     */
-    public Path scheduleFile() {
-        return scheduleFile;
-    }
-
-    /** Returns the schedule of the agent that is active, or an empty one. */
-    public WeightSchedule schedule() {
-        return schedule;
-    }
-
-    /**
      * Saves the learned state if {@link #SAVE_PERIOD} has passed. Takes some milliseconds; requests
      * wait only while the state is copied.
      */
     public void saveIfDue() {
-        PolicyEviction policy = running;
-        if (policy != null) {
-            followAgent(policy);
-        }
+
         if (System.nanoTime() - savedNanos >= SAVE_PERIOD.toNanos()) {
             save();
         }

@@ -1,9 +1,7 @@
 package io.neurocache.neurod.eviction;
 
 import io.neurocache.edge.config.BusyHours;
-import io.neurocache.edge.store.StoredKey;
 import io.neurocache.predict.eviction.GroupWeights;
-import io.neurocache.predict.model.WeightSchedule;
 import java.time.Clock;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -11,9 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets objects weigh more at times of day when their origins are busy: by the {@link BusyHours} of
- * the configuration, and for other origins by the agent's {@link WeightSchedule}. Confined to the
- * thread of the policy.
+ * Lets objects weigh more at times of day when their origins are busy, by the {@link BusyHours} of
+ * the configuration. Confined to the thread of the policy.
  */
 final class OriginWeights {
     /**
@@ -26,15 +23,10 @@ final class OriginWeights {
     private final Clock clock;
 
     /** By number of the group, from 1 on. */
-    private final List<Group> groups = new ArrayList<>();
-
-    private WeightSchedule schedule = WeightSchedule.NONE;
+    private final List<BusyHours> groups = new ArrayList<>();
 
     /** When the weights were last set, in minutes since the epoch. */
     private long minute = -1;
-
-    /** Objects whose weights change together: those with the same hours, or else of a site. */
-    private record Group(@Nullable BusyHours hours, String site) {}
 
     OriginWeights(GroupWeights weights, Clock clock) {
         this.weights = weights;
@@ -42,37 +34,18 @@ final class OriginWeights {
     }
 
     /**
-     * Replaces the weights of sites. An object belongs to a site if it was fetched while the site
-     * had weights.
+     * Returns the group of an object, and updates all weights if the minute has changed. Hours that
+     * are added after {@link GroupWeights#MAX_GROUP} others have no effect.
      */
-    void setSchedule(WeightSchedule next) {
-        schedule = next;
-        minute = -1;
-    }
-
-    /**
-     * Returns the group of an object, and updates all weights if the minute has changed. Hours and
-     * sites that are added after {@link GroupWeights#MAX_GROUP} others have no effect.
-     *
-     * @param key in the slab
-     */
-    int group(@Nullable BusyHours hours, byte[] key) {
-        int group = GroupWeights.NONE;
-        if (hours != null) {
-            group = number(new Group(hours, ""));
-        } else if (!schedule.sites().isEmpty()) {
-            String site = schedule.siteOf(StoredKey.cacheKey(key));
-            if (!site.isEmpty()) {
-                group = number(new Group(null, site));
-            }
-        }
+    int group(@Nullable BusyHours hours) {
+        int group = hours == null ? GroupWeights.NONE : number(hours);
         if (!groups.isEmpty()) {
             update();
         }
         return group;
     }
 
-    private int number(Group group) {
+    private int number(BusyHours group) {
         if (!groups.contains(group) && groups.size() < GroupWeights.MAX_GROUP) {
             groups.add(group);
             minute = -1;
@@ -85,14 +58,9 @@ final class OriginWeights {
         if (now != minute) {
             minute = now;
             LocalTime time = LocalTime.now(clock);
-            int slot = WeightSchedule.slot(now * 60);
+
             for (int i = 0; i < groups.size(); i++) {
-                Group group = groups.get(i);
-                float weight =
-                        group.hours == null
-                                ? schedule.weight(group.site, slot)
-                                : group.hours.areNear(time) ? BUSY : 1;
-                weights.set(i + 1, weight);
+                weights.set(i + 1, groups.get(i).areNear(time) ? BUSY : 1);
             }
         }
     }

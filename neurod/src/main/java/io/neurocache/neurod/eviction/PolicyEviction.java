@@ -9,7 +9,6 @@ import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.ValueTables;
-import io.neurocache.predict.model.WeightSchedule;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
@@ -78,7 +77,7 @@ public final class PolicyEviction implements EvictionPolicy {
                     keyHash,
                     bytes,
                     objective.missCost(fetchNanos, cost.priceOfMillionFetches(bytes)),
-                    originWeights.group(cost.busyHours(), key));
+                    originWeights.group(cost.busyHours()));
         } finally {
             lock.unlock();
         }
@@ -163,16 +162,6 @@ public final class PolicyEviction implements EvictionPolicy {
     private int nextVictim() {
         int number = policy.victim();
         return number == Policy.NONE ? NONE : ids.slabId(number);
-    }
-
-    /** Replaces the agent's weights. */
-    void setSchedule(WeightSchedule schedule) {
-        lock.lock();
-        try {
-            originWeights.setSchedule(schedule);
-        } finally {
-            lock.unlock();
-        }
     }
 
     /** Returns the comparison with the fixed policies, if the policy is guarded by them. */

@@ -384,11 +384,6 @@ final class Metrics {
                 "policy_hit_ratio_lru",
                 "Hit ratio of LRU for sampled keys.",
                 s -> s.compared(GuardStats::lruHitRatio));
-        predict.gauge(
-                "agent_saving_ratio",
-                "Share of the cost of misses and failures that the eviction agent saved when it was"
-                        + " judged; 0 without an active schedule.",
-                s -> s.parts.eviction().schedule().saved());
     }
 
     private static void tlsAndEvents(Section tls, Section wire) {

@@ -1,24 +1,13 @@
 package io.neurocache.neurod.prediction;
 
 import io.neurocache.predict.pipeline.Events;
-import io.neurocache.predict.record.AccessRecord;
 import io.neurocache.predict.record.AccessRecord.ResponseKind;
-import io.neurocache.predict.record.SampledRecorder;
-import java.util.Optional;
 
 /**
- * Notifies a listener of each response, records it for the eviction agent, and forwards all events
- * to the next consumer, except failures.
- *
- * @param week the agent's record; empty without an agent
- * @param names of the keys in that record
+ * Notifies a listener of each response, and forwards all events to the next consumer, except
+ * failures.
  */
-record NotifyingEvents(
-        Events next,
-        PredictionListener listener,
-        Optional<SampledRecorder> week,
-        RecordedKeys names)
-        implements Events {
+record NotifyingEvents(Events next, PredictionListener listener) implements Events {
     @Override
     public void responseSent(
             long client,
@@ -28,12 +17,7 @@ record NotifyingEvents(
             long bytes,
             int secondsFresh,
             int waitedMicros) {
-        if (week.isPresent()) {
-            week.get()
-                    .append(
-                            new AccessRecord(
-                                    millis, 0, names.apply(key), bytes, how, waitedMicros));
-        }
+
         if (how == ResponseKind.FAILED) {
             return;
         }

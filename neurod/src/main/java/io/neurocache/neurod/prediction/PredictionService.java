@@ -19,7 +19,6 @@ import io.neurocache.predict.pipeline.PredictionPipeline.OtherModel;
 import io.neurocache.predict.pipeline.PredictionPipeline.Predictors;
 import io.neurocache.predict.record.AccessRecorder;
 import io.neurocache.predict.record.RecordLimits;
-import io.neurocache.predict.record.SampledRecorder;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +53,7 @@ public final class PredictionService implements AutoCloseable {
     private final EventRing ring;
     private final PredictionPipeline predictionPipeline;
     private final AccessRecorder recorder;
-    private final Optional<SampledRecorder> week;
+
     private final EventConsumer eventConsumer;
     private final Thread thread;
     private final Optional<BackgroundModel> model;
@@ -70,11 +69,9 @@ public final class PredictionService implements AutoCloseable {
      * Where the service keeps its data.
      *
      * @param record the directory of the access record
-     * @param week records requests for the eviction agent, closed with the service; empty without
-     *     one
      * @param models the directory of the models
      */
-    public record Storage(Path record, Optional<SampledRecorder> week, Path models) {}
+    public record Storage(Path record, Path models) {}
 
     /**
      * Starts the prediction thread.
@@ -95,7 +92,7 @@ public final class PredictionService implements AutoCloseable {
         this.configuredMode = prefetchMode;
         this.prefetchMode = prefetchMode;
         ring = requests.ring();
-        week = storage.week();
+
         recorder = AccessRecorder.open(storage.record(), RecordLimits.DEFAULT, new RecordedKeys());
         model =
                 ServiceLoader.load(BackgroundModel.Provider.class)
@@ -115,11 +112,7 @@ public final class PredictionService implements AutoCloseable {
                         CORE_SHARE,
                         System::nanoTime);
         models = new ModelSync(storage.models(), new EdgeModels(edge, cluster), model);
-        eventConsumer =
-                new EventConsumer(
-                        ring,
-                        new NotifyingEvents(
-                                predictionPipeline, listener, week, new RecordedKeys()));
+        eventConsumer = new EventConsumer(ring, new NotifyingEvents(predictionPipeline, listener));
         thread = Thread.ofPlatform().daemon().name("predict").start(eventConsumer);
     }
 
@@ -200,7 +193,7 @@ public final class PredictionService implements AutoCloseable {
             }
             if (thread.join(STOP_TIMEOUT)) {
                 recorder.close();
-                week.ifPresent(SampledRecorder::close);
+
             } else {
                 LOG.warn(
                         "the prediction thread did not stop in time, the last access records are"

@@ -74,9 +74,7 @@ final class SettingsTest {
         flag("--objective", "time");
         assertEquals(CacheObjective.TIME, read().objective());
         flag("--eviction", "lru");
-        assertEquals(
-                List.of("--objective: only --eviction learned and ppo have an objective"),
-                errors());
+        assertEquals(List.of("--objective: only --eviction learned has an objective"), errors());
     }
 
     @Test
@@ -223,7 +221,7 @@ final class SettingsTest {
                 List.of(
                         "origins.yaml:1:1: unknown key \"x\"",
                         "--slab-size: \"1m\": must be between 8MiB and 256GiB",
-                        "--eviction: \"clock\": must be lru, s3fifo, gdsf, learned or ppo",
+                        "--eviction: \"clock\": must be lru, s3fifo, gdsf or learned",
                         "--edge-listen: \"8080\": no port",
                         "--tls-cert: requires --tls-key",
                         "--limit: \"idle\": must be KEY=VALUE",

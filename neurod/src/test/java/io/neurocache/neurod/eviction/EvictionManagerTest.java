@@ -17,7 +17,6 @@ import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
-import io.neurocache.predict.model.WeightSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,34 +115,6 @@ class EvictionManagerTest {
                         SLAB_BYTES);
         OriginCost busy = new OriginCost(0, 0, BusyHours.parse("03:00-05:00"));
         return oddObjectsKept(policy, busy, OriginCost.NONE);
-    }
-
-    @Test
-    void keepsTheObjectsThatItsAgentHasChosen() throws IOException {
-        Path schedule = folder.resolve("schedule");
-        String text =
-                "neurocache-schedule 1 saves 0.1000\n"
-                        + "5".repeat(48)
-                        + " https://odd.example.com\n";
-        Files.writeString(schedule, text);
-        EvictionManager manager = manager(Eviction.PPO);
-        EvictionPolicy policy = manager.open(new MapWords());
-        assertEquals(.1, manager.schedule().saved());
-        assertTrue(oddObjectsKept(policy, OriginCost.NONE, OriginCost.NONE) > 90);
-
-        for (String invalid : new String[] {"damaged", text + "x".repeat(1 << 20)}) {
-            Files.writeString(schedule, invalid);
-            manager.saveIfDue();
-            assertEquals(WeightSchedule.NONE, manager.schedule());
-        }
-        Files.writeString(schedule, text);
-        manager.saveIfDue();
-        assertEquals(.1, manager.schedule().saved());
-        Files.delete(schedule);
-        manager.saveIfDue();
-        assertEquals(WeightSchedule.NONE, manager.schedule());
-        int kept = oddObjectsKept(policy, OriginCost.NONE, OriginCost.NONE);
-        assertTrue(kept > 30 && kept < 70, kept + " without a schedule");
     }
 
     private int slowObjectsKept(CacheObjective objective) {

@@ -1,14 +1,11 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.FakeOrigin;
-import io.neurocache.predict.record.AccessRecord;
-import io.neurocache.predict.record.SampledRecorder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -64,76 +61,8 @@ class EvictionSlowIT {
         assertFirstIsKept("hits", "busy: 00:00-23:59", "ttl: 1h");
     }
 
-    @Test
-    void theObjectsThatTheAgentHasChosenAreKept() throws Exception {
-        Path data = folder.resolve("hits");
-        assertFirstIsKept(
-                "hits",
-                "ttl: 1h",
-                "ttl: 1h",
-                node -> {
-                    Files.writeString(
-                            data.resolve("schedule"),
-                            "neurocache-schedule 1 saves 0.5000\n"
-                                    + "5".repeat(48)
-                                    + " "
-                                    + node.uri("/first")
-                                    + "\n");
-                    node.await(
-                            () ->
-                                    node.log()
-                                            .contains(
-                                                    "a new schedule of the eviction agent is"
-                                                            + " active"),
-                            "the schedule");
-                    String metrics = new String(node.get("/metrics").body(), UTF_8);
-                    assertTrue(metrics.contains("agent_saving_ratio 0.5"), metrics);
-                });
-    }
-
-    @Test
-    void failuresOfOriginsAreRecordedForTheAgent() throws Exception {
-        Path data = folder.resolve("data");
-        try (FakeOrigin origin =
-                FakeOrigin.start(
-                        FakeOrigin.always("HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n"))) {
-            Path origins =
-                    Files.writeString(
-                            folder.resolve("origins.yaml"),
-                            "origins: [{ pattern: \"shop/**\", origin: \"%s\" }]\n"
-                                    .formatted(origin.address()));
-            try (NeurodProcess node =
-                    NeurodProcess.start(
-                            data, "--eviction", "ppo", "--origins", origins.toString())) {
-                assertEquals(503, node.get("/shop/1").statusCode());
-                assertEquals(0, node.stop());
-            }
-        }
-        List<String> failed = new ArrayList<>();
-        SampledRecorder.read(
-                data.resolve("week"),
-                access -> {
-                    if (access.kind() == AccessRecord.ResponseKind.FAILED) {
-                        failed.add(access.key());
-                    }
-                });
-        assertEquals(1, failed.size());
-        assertTrue(failed.getFirst().endsWith("/shop/1"), failed::toString);
-    }
-
-    /** Prepares a running node. */
-    private interface Preparation {
-        void prepare(NeurodProcess node) throws Exception;
-    }
-
-    private void assertFirstIsKept(String objective, String first, String second) throws Exception {
-        assertFirstIsKept(objective, first, second, _ -> {});
-    }
-
     /** Two routes have equally popular objects, of which about half fit. */
-    private void assertFirstIsKept(
-            String objective, String first, String second, Preparation preparation)
-            throws Exception {
+    private void assertFirstIsKept(String objective, String first, String second) throws Exception {
         String response =
                 "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: "
                         + BYTES
@@ -154,13 +83,11 @@ class EvictionSlowIT {
                             folder.resolve(objective),
                             "--slab-size",
                             "8m",
-                            "--eviction",
-                            "ppo",
                             "--objective",
                             objective,
                             "--origins",
                             origins.toString())) {
-                preparation.prepare(node);
+
                 SplittableRandom random = new SplittableRandom(1);
                 fetches(node, random);
                 Map<String, Integer> fetches = fetches(node, random);

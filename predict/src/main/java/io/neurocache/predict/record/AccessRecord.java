@@ -35,7 +35,7 @@ public record AccessRecord(
         REVALIDATED(2),
         /** Fetched, and not cacheable. */
         NOT_STORED(3),
-        /** No origin sent a usable response. Only a {@link SampledRecorder} records that. */
+        /** No origin sent a usable response. That is not recorded. */
         FAILED(4);
 
         /** The value in files; must never be changed or reused. */

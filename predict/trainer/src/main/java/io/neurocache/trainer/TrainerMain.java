@@ -64,9 +64,8 @@ public final class TrainerMain {
      */
     static int run(
             List<String> args, InputStream in, PrintStream out, PrintStream err, IntConsumer end) {
-        boolean isEviction = args.contains(EvictionTraining.EVICTION);
-        CommandLine commandLine =
-                new CommandLine(isEviction ? EvictionTraining.spec() : TrainerUsage.spec());
+
+        CommandLine commandLine = new CommandLine(TrainerUsage.spec());
         try {
             ParseResult parsed = commandLine.parseArgs(args.toArray(String[]::new));
             if (parsed.isUsageHelpRequested()) {
@@ -76,18 +75,7 @@ public final class TrainerMain {
             if (parsed.hasMatchedOption(TrainerUsage.WITH_PARENT)) {
                 watch("parent", () -> end.accept(awaitEnd(in)));
             }
-            if (isEviction) {
-                EvictionTraining training = EvictionTraining.of(parsed);
-                watch(
-                        "time",
-                        () ->
-                                end.accept(
-                                        awaitTimeout(
-                                                training.time()
-                                                        .multipliedBy(EvictionAgent.PATIENCE),
-                                                err)));
-                return training.run(out, err);
-            }
+
             TrainerUsage.Request request = TrainerUsage.request(parsed);
             watch("time", () -> end.accept(awaitTimeout(request.options().time(), err)));
             return learn(request, out, err);

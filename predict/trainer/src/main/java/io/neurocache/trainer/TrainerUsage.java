@@ -28,8 +28,6 @@ final class TrainerUsage {
         "  neurod train --trace monday.csv.gz --trace tuesday.csv.gz --out next.model --seconds"
                 + " 300",
         "",
-        "neurod train --eviction --help explains how to train the eviction agent.",
-        "",
         "Prints one line of JSON. Exit codes:",
         "  0  written",
         "  1  failed",

@@ -2,14 +2,12 @@ package io.neurocache.predict.replay;
 
 import io.neurocache.predict.evaluation.NextKeyReport;
 import io.neurocache.predict.model.ModelFile;
-import io.neurocache.predict.model.WeightSchedule;
 import io.neurocache.predict.nextkey.RankerConfig;
 import io.neurocache.predict.onnx.OrtLibrary;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -17,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -121,14 +118,6 @@ public final class ReplayMain {
     Optional<Path> plot = Optional.empty();
 
     @Option(
-            names = "--schedule",
-            paramLabel = "FILE",
-            description =
-                    "For the directory week/ of a node with --eviction ppo: what its agent, whose"
-                            + " choices are in the file schedule, saves when origins fail.")
-    @Nullable Path schedule;
-
-    @Option(
             names = "--predict",
             description = "Evaluate the prediction of the next object instead.")
     boolean isPredict;
@@ -205,37 +194,8 @@ public final class ReplayMain {
                         seed,
                         output,
                         plot);
-        if (schedule != null) {
-            return agent(options, schedule, out, err);
-        }
-        return isPredict ? predict(out, err) : Replay.run(options, out, err, new ProgressLine(err));
-    }
 
-    /** Reports what the eviction agent of a node saves. */
-    private static int agent(ReplayOptions options, Path schedule, PrintStream out, PrintStream err)
-            throws IOException {
-        if (options.files().size() != 1
-                || options.sizes().size() != 1
-                || !(options.sizes().getFirst() instanceof CacheSize.Bytes(long slabBytes))) {
-            throw new IllegalArgumentException(
-                    "--schedule requires the directory week/ of a node, and its --sizes 8GiB");
-        }
-        OutageReplay replay = OutageReplay.read(options.files().getFirst());
-        if (replay.requests() == 0) {
-            throw new IOException(options.files().getFirst() + " has no requests");
-        }
-        if (Files.notExists(schedule)) {
-            throw new IOException(
-                    schedule + " does not exist: the agent was not trained, or does not win");
-        }
-        WeightSchedule weights = WeightSchedule.parse(Files.readString(schedule));
-        err.printf("replaying %,d requests%n", replay.requests());
-        TableWriter.write(
-                options.output(),
-                OutageComparison.HEADER,
-                OutageComparison.of(replay, weights, slabBytes).table(),
-                out);
-        return Replay.OK;
+        return isPredict ? predict(out, err) : Replay.run(options, out, err, new ProgressLine(err));
     }
 
     /** Reports how well the next object is predicted, and what GPT-2 models add. */
