@@ -1,20 +1,51 @@
 package io.neurocache.predict.forecast;
 
+import io.neurocache.base.Check;
+import io.neurocache.base.Hashes;
+import io.neurocache.predict.forecast.History.HalfLife;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The histories of a limited number of objects, by the hash of their key. At the limit, the one
- * that was used least recently is forgotten. Confined to one thread.
+ * The histories of a limited number of objects, by the hash of their key, and what they share: the
+ * recent clients and the load.
+ *
+ * <p>The table is a segmented LRU cache, so a scan of new keys displaces only other objects on
+ * probation. Confined to one thread.
  */
 public final class Histories {
+    private static final double PROTECTED_SHARE = .75;
+    private static final int CLIENT_SLOTS = 1 << 12;
+
+    /** A client that was idle for this long counts as another visitor. */
+    private static final double ARRIVAL_SECONDS = 60;
+
+    /** Visitors per second that are added to both rates, so that silence has a finite load. */
+    private static final double MIN_VISITORS = 1.0 / 6_000;
+
+    private static final HalfLife RECENT = HalfLife.HOUR;
+    private static final HalfLife USUAL = HalfLife.THREE_DAYS;
+
     private final int limit;
-    private final LinkedHashMap<Long, History> byHash = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, History> probation = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, History> reused = new LinkedHashMap<>();
+
+    /** A client takes the slot of another with the same hash, which then looks new. */
+    private final long[] clients = new long[CLIENT_SLOTS];
+
+    private final double[] clientTimes = new double[CLIENT_SLOTS];
     private double firstRequest = Double.POSITIVE_INFINITY;
+    private double lastArrival = Double.NEGATIVE_INFINITY;
+    private double recentArrivals;
+    private double usualArrivals;
 
     /** Creates an empty table for at most some objects, above 0. */
     public Histories(int limit) {
+        Check.argument(limit > 0, "the limit must be positive", limit);
         this.limit = limit;
+        Arrays.fill(clientTimes, Double.NEGATIVE_INFINITY);
     }
 
     /**
@@ -23,28 +54,67 @@ public final class Histories {
      * @param keyHash well mixed, and not predictable for clients
      */
     public History of(long keyHash) {
-        History history = byHash.get(keyHash);
+        Long key = keyHash;
+        History history = reused.get(key);
+        if (history == null) {
+            history = probation.remove(key);
+        }
         if (history == null) {
             history = new History(this);
-        }
-        byHash.putLast(keyHash, history);
-        if (byHash.size() > limit) {
-            byHash.pollFirstEntry();
+            probation.putLast(key, history);
+            if (probation.size() + reused.size() > limit) {
+                probation.pollFirstEntry();
+            }
+        } else {
+            reused.putLast(key, history);
+            if (reused.size() > limit * PROTECTED_SHARE) {
+                Map.Entry<Long, History> oldest = reused.pollFirstEntry();
+                probation.putLast(oldest.getKey(), oldest.getValue());
+            }
         }
         return history;
     }
 
     /** Returns the history of an object, or null if it is unknown. That is no use of it. */
     public @Nullable History find(long keyHash) {
-        return byHash.get(keyHash);
+        History history = reused.get(keyHash);
+        return history != null ? history : probation.get(keyHash);
     }
 
-    void request(double now) {
+    /** Records a request; returns the seconds since the client's previous one, or infinity. */
+    double request(double now, long client) {
         firstRequest = Math.min(firstRequest, now);
+        int slot = (int) Hashes.mix(client) & (CLIENT_SLOTS - 1);
+        double idle =
+                clients[slot] == client
+                        ? Math.max(0, now - clientTimes[slot])
+                        : Double.POSITIVE_INFINITY;
+        clients[slot] = client;
+        clientTimes[slot] = now;
+        if (idle >= ARRIVAL_SECONDS) {
+            recentArrivals = recentArrivals * RECENT.decay(sinceArrival(now)) + 1;
+            usualArrivals = usualArrivals * USUAL.decay(sinceArrival(now)) + 1;
+            lastArrival = now;
+        }
+        return idle;
     }
 
     /** Returns the seconds since the first request. */
     double age(double now) {
         return Math.max(0, now - firstRequest);
+    }
+
+    /** Returns the logarithm of the recent visitors over the usual ones. */
+    double load(double now) {
+        return Math.log(
+                visitors(recentArrivals, RECENT, now) / visitors(usualArrivals, USUAL, now));
+    }
+
+    private double visitors(double count, HalfLife halfLife, double now) {
+        return count * halfLife.decay(sinceArrival(now)) / halfLife.window(age(now)) + MIN_VISITORS;
+    }
+
+    private double sinceArrival(double now) {
+        return Math.max(0, now - lastArrival);
     }
 }

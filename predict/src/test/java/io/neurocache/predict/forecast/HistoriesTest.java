@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.neurocache.predict.forecast.History.HalfLife;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class HistoriesTest {
@@ -31,5 +32,73 @@ class HistoriesTest {
 
         assertSame(first, histories.find(1));
         assertNull(histories.find(2));
+    }
+
+    @Test
+    void aScanDoesNotDisplaceObjectsThatWereRequestedAgain() {
+        Histories table = new Histories(100);
+        History popular = table.of(0);
+        table.of(0);
+        for (int key = 1; key <= 1_000; key++) {
+            table.of(key);
+        }
+
+        assertSame(popular, table.find(0));
+        assertEquals(
+                100,
+                LongStream.rangeClosed(0, 1_000).filter(key -> table.find(key) != null).count());
+    }
+
+    @Test
+    void aShortLifetimeShortensTheVisits() {
+        History history = histories.of(1);
+        history.setLifetime(1);
+        for (int second = 0; second < 120; second++) {
+            history.request(second, second, false);
+        }
+
+        assertEquals(120, history.visitCount());
+        assertEquals(1, history.rate(HalfLife.EIGHT_HOURS, 120), .1);
+    }
+
+    @Test
+    void anotherLifetimeDoesNotChangeTheRate() {
+        History history = histories.of(1);
+        for (int minute = 0; minute <= 100; minute++) {
+            history.request(60 * minute, minute, false);
+        }
+        double before = history.rate(HalfLife.HOUR, 6_000);
+
+        history.setLifetime(2);
+
+        assertEquals(before, history.rate(HalfLife.HOUR, 6_000), 1e-6);
+    }
+
+    @Test
+    void theLastVisitsKeepTheirFacts() {
+        History history = histories.of(1);
+        for (int visit = 0; visit < 41; visit++) {
+            history.request(80 * visit, visit / 2, visit % 3 == 0);
+        }
+
+        for (int back = 0; back < History.MAX_VISITS; back++) {
+            long visit = history.visit(back);
+            assertEquals((40 - back) % 3 == 0 ? 1 : 0, Fact.CRAWLER.of(visit));
+            assertEquals(back % 2, Fact.SAME_CLIENT.of(visit));
+            assertEquals(0, Fact.FIRST.of(visit));
+            assertEquals(10.5, Fact.GAP.of(visit) * Gaps.BINS, .13);
+        }
+    }
+
+    @Test
+    void theLoadFollowsTheVisitors() {
+        History history = histories.of(1);
+        int day = 86_400;
+        for (int second = 0; second <= day; second += 10) {
+            history.request(second, second, false);
+        }
+
+        assertEquals(0, history.load(day), .01);
+        assertEquals(Math.log(.5), history.load(day + 3_600), .1);
     }
 }
