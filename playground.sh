@@ -5,9 +5,7 @@ set -euo pipefail
 
 usage() {
   cat <<'TXT'
-usage: ./playground.sh [--once] [--train]
-                                   run the demo and keep the cluster running (--once: stop it);
-                                   --train: also download PyTorch (116 MB) and ONNX Runtime (43 MB), and train a model
+usage: ./playground.sh [--once]    run the demo and keep the cluster running (--once: stop it)
        ./playground.sh stop        stop a cluster that is still running
 
 environment: NEURO_PORT (8080)          HTTP port of the first node, TCP and UDP; the others use the next ones
@@ -411,71 +409,6 @@ demo_leader() {
   say "     the restarted node has $keys keys"
 }
 
-# Generates a log of sixty visitors who read sections of a site forwards or backwards.
-synthetic_log() {
-  awk 'BEGIN {
-    srand(7)
-    print "time,client,key,size"
-    for (visit = 0; visit < 900; visit++) {
-      section = int(rand() * 6); page = int(rand() * 8); way = rand() < .5 ? 1 : 7
-      for (i = 0; i < 10; i++) {
-        printf "%d,visitor-%d,/s%d/p%d.html,9000\n", visit * 20 + i, visit % 60, section, page
-        page = (page + way) % 8
-      }
-    }
-  }'
-}
-
-demo_trainer() {
-  step "Training: a separate process trains a GPT-2 on the first part of a synthetic log"
-  export DJL_CACHE_DIR=$state/djl
-  synthetic_log >"$work/log.csv"
-  show bin/neurod train --trace .playground/work/log.csv --until 0.7 --out .playground/work/next.model --seconds 30
-  if "$root/bin/neurod" train --trace "$work/log.csv" --until 0.7 --out "$work/next.model" --seconds 30 \
-    --steps 300 >"$work/trained" 2>"$work/train.log"; then
-    passed "a model was written"
-  else
-    failed "a model is written" "$(tail -n 1 "$work/train.log")"
-    return
-  fi
-  sed 's/^/     /' "$work/trained"
-
-  step "Evaluation: how well it predicts the rest of the log, compared with predictors that need no training"
-  show bin/neurod replay .playground/work/log.csv --predict --gpt .playground/work/next.model
-  if "$root/bin/neurod" replay "$work/log.csv" --predict --gpt "$work/next.model" >"$work/table" 2>/dev/null; then
-    passed "all predictors were evaluated"
-  else
-    failed "all predictors are evaluated" "$(tail -n 1 "$work/table")"
-  fi
-  sed 's/^/     /' "$work/table"
-
-  step "Activation: the model is stored in the cache, and every edge loads it"
-  show bin/neuroctl predict activate .playground/work/next.model --endpoints "$raft_nodes" --edge "${edge#http://}"
-  if "$root/bin/neuroctl" predict activate "$work/next.model" --endpoints "$raft_nodes" --edge "${edge#http://}" \
-    >"$work/activated" 2>&1; then
-    expect_model_everywhere
-  else
-    failed "the model is activated" "$(tail -n 1 "$work/activated")"
-  fi
-}
-
-expect_model_everywhere() {
-  local node running tries=100
-  for node in $nodes; do
-    running=''
-    while [ "$tries" -gt 0 ]; do
-      running=$(curl "$(edge_of "$node")/metrics.json" | sed -n 's/.*"model":"\([^"]*\)".*/\1/p')
-      case $running in ranker+gpt-*) break ;; esac
-      sleep 0.2
-      tries=$((tries - 1))
-    done
-    case $running in
-      ranker+gpt-*) passed "node $node uses $running" ;;
-      *) failed "node $node uses the model" "$running" ;;
-    esac
-  done
-}
-
 demo_restart() {
   step "Crash recovery: a killed node keeps its cache"
   kill_node 1
@@ -496,7 +429,6 @@ demo() {
   demo_purge
   demo_restart
   demo_leader
-  if [ "$train" = yes ]; then demo_trainer; fi
 }
 
 next_steps() {
@@ -526,9 +458,6 @@ prepare() {
   export JAVA_HOME
   # The AOT cache is created later, because that takes longer than the demo.
   NEURO_AOT=never "$root/bin/build" || exit 1
-  if [ "$train" = yes ]; then
-    "$root/bin/neurod" add gpt && "$root/bin/neurod" add trainer || exit 1
-  fi
   helper_classes="$release/lib/*:$release/demo/*"
   helper_options=(-XX:+UseSerialGC -Xmx64m --enable-native-access=ALL-UNNAMED
     -Dlogback.configurationFile=demo/logback.xml -cp "$helper_classes")
@@ -576,18 +505,10 @@ interrupted() {
 }
 
 main() {
-  local once=no argument
-  train=no
-  for argument in "$@"; do
-    case $argument in
-      --once) once=yes ;;
-      --train) train=yes ;;
-      *) break ;;
-    esac
-    shift
-  done
+  local once=no
   case ${1:-} in
     '') ;;
+    --once) once=yes ;;
     stop)
       if any_running; then
         stop_all

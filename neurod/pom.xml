@@ -195,22 +195,9 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- Optional at run time: the daemon finds it by ServiceLoader. -->
-        <dependency>
-          <groupId>io.neurocache</groupId>
-          <artifactId>gpt</artifactId>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>io.neurocache</groupId>
           <artifactId>cluster</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.neurocache</groupId>
-          <artifactId>gpt</artifactId>
-          <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

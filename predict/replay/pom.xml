@@ -17,10 +17,6 @@
     </dependency>
     <dependency>
       <groupId>io.neurocache</groupId>
-      <artifactId>gpt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.neurocache</groupId>
       <artifactId>base</artifactId>
     </dependency>
     <dependency>
@@ -91,33 +87,10 @@
             <configuration>
               <outputDirectory>${release.folder}/lib/replay</outputDirectory>
               <includeScope>runtime</includeScope>
-              <!-- Large, and only for GPT-2: bin/launch adds it if it is installed. -->
-              <excludeArtifactIds>onnxruntime</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The test classes of another module, which -Dmaven.test.skip does not build. -->
-    <profile>
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.neurocache</groupId>
-          <artifactId>gpt</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -17,8 +17,7 @@
       <outputDirectory>.</outputDirectory>
       <excludes>
         <exclude>bin/**</exclude>
-        <!-- What "neurod add" and bin/make-aot-cache have added on this machine. -->
-        <exclude>lib/gpt/onnxruntime-*</exclude>
+        <!-- What "neurod train" and bin/make-aot-cache have added on this machine. -->
         <exclude>lib/trainer/**</exclude>
         <exclude>*.aot*</exclude>
       </excludes>

@@ -48,7 +48,6 @@ import io.neurocache.neuroctl.predict.PredictOffCommand;
 import io.neurocache.neuroctl.predict.PredictOnCommand;
 import io.neurocache.neuroctl.predict.PredictReportCommand;
 import io.neurocache.neuroctl.predict.PredictStatusCommand;
-import io.neurocache.neuroctl.predict.PredictTrainCommand;
 import io.neurocache.neuroctl.status.DoctorCommand;
 import io.neurocache.neuroctl.status.EventsCommand;
 import io.neurocache.neuroctl.status.LogsCommand;
@@ -99,7 +98,6 @@ final class Commands {
                                     PredictStatusCommand.class,
                                     PredictOnCommand.class,
                                     PredictOffCommand.class,
-                                    PredictTrainCommand.class,
                                     PredictActivateCommand.class,
                                     PredictDeactivateCommand.class)),
                     new Section(

@@ -456,19 +456,6 @@ class NodeCommandsIT {
     }
 
     @Test
-    void aTrainingIsAwaited() {
-        pages.put("/admin/training", "{\"result\":\"activated a new model\"}");
-        assertEquals(0, run("predict", "train"), err::toString);
-        assertEquals(List.of("POST", "GET"), methods);
-        assertEquals("activated a new model\n", out.toString(UTF_8));
-        pages.put("/admin/training", "{\"result\":\"training failed\",\"failed\":true}");
-        assertEquals(1, run("predict", "train"));
-        pages.put("/admin/training", "Start this node with bin/neurod.");
-        statuses.put("/admin/training", 409);
-        assertEquals(1, run("predict", "train"));
-    }
-
-    @Test
     void theLastLinesOfTheLogsArePrinted() {
         pages.put("/admin/logs", "{\"last\":4,\"lines\":[\"2 b\",\"1 a\",\"3 c\"]}");
         assertEquals(0, run("logs", "-n2", "--level", "warn"), err::toString);

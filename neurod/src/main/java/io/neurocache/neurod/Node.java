@@ -32,9 +32,6 @@ import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
-import io.neurocache.neurod.training.ModelPublisher;
-import io.neurocache.neurod.training.NodeHost;
-import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.RecoveryReport;
 import io.neurocache.slab.SlabConfig;
@@ -156,8 +153,6 @@ final class Node implements AutoCloseable {
 
             PredictionService prediction = startPrediction(data, requests);
             open.add("prediction", prediction::close);
-            Optional<TrainingScheduler> training = startTraining(data, prediction);
-            training.ifPresent(scheduler -> open.add("training", scheduler::close));
 
             metrics =
                     new NodeMetrics(
@@ -166,7 +161,6 @@ final class Node implements AutoCloseable {
                                     raft,
                                     cluster,
                                     prediction,
-                                    training,
                                     eviction,
                                     certificateManager,
                                     events,
@@ -184,7 +178,7 @@ final class Node implements AutoCloseable {
             edge.startReporting();
             prediction.followCluster();
 
-            events.start(edge, metrics::sample, prediction::status);
+            events.start(edge, metrics::sample);
             open.add("metrics", metrics::close);
             open.add("events", events.bus()::stop);
 
@@ -284,7 +278,7 @@ final class Node implements AutoCloseable {
 
     private PredictionService startPrediction(DataDirectory data, RingObserver requests)
             throws StartException {
-        var storage = new PredictionService.Storage(data.record(), data.models());
+        var storage = new PredictionService.Storage(data.record());
         return DataDirectory.expendable(
                 "the access record",
                 data.record(),
@@ -296,15 +290,6 @@ final class Node implements AutoCloseable {
                                 requests,
                                 raft,
                                 events.objects()));
-    }
-
-    private Optional<TrainingScheduler> startTraining(
-            DataDirectory data, PredictionService prediction) {
-        ModelPublisher publisher = new ModelPublisher(edge::address, data.token(), raft);
-        NodeHost host = new NodeHost(raft, prediction, publisher);
-        return settings.training()
-                .map(options ->
-                        TrainingScheduler.start(options, data.record(), data.models(), host));
     }
 
     private Optional<AccessLog> openAccessLog() throws StartException {

@@ -98,7 +98,6 @@ class ArchitectureTest {
                     "io.neurocache.neurod.acme",
                     "io.neurocache.neurod.eviction",
                     "io.neurocache.neurod.prediction",
-                    "io.neurocache.neurod.training",
                     "io.neurocache.neurod.events.journal",
                     "io.neurocache.neurod.events",
                     "io.neurocache.neurod.health",

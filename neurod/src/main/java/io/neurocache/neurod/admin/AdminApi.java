@@ -26,7 +26,6 @@ import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.NodeMetrics;
-import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.slab.SlabMap;
@@ -36,7 +35,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -60,7 +58,7 @@ final class AdminApi {
     private final ClusterAccess cluster;
     private final EdgeMembership members;
     private final NodeEvents events;
-    private final Optional<TrainingScheduler> training;
+
     private final CatalogApi catalogApi;
     private final ConfigApi configApi;
     private final DiagnosticsApi diagnosticsApi;
@@ -73,7 +71,7 @@ final class AdminApi {
         this.cluster = parts.raft();
         this.members = members;
         this.events = parts.events();
-        this.training = parts.training();
+
         this.catalogApi = new CatalogApi(cluster);
         this.configApi = configApi;
         this.diagnosticsApi = new DiagnosticsApi(data);
@@ -109,7 +107,7 @@ final class AdminApi {
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
             case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
-            case "/admin/training" -> training(exchange);
+
             case "/admin/config" -> config(exchange);
             case "/admin/config/history" -> read(exchange, _ -> configApi.history(exchange));
             default -> Responses.text(exchange, 404, "Page not found.");
@@ -313,32 +311,6 @@ final class AdminApi {
             String message =
                     "If-Match must have the version that this one replaces, 0 for the first.";
             Responses.text(exchange, 428, message);
-        }
-    }
-
-    private void training(Exchange exchange) throws RequestException {
-        if (exchange.request().isRead()) {
-            read(exchange, _ -> trainingStatus(exchange));
-        } else {
-            post(
-                    exchange,
-                    Scope.ADMIN,
-                    _ -> {
-                        training.ifPresent(TrainingScheduler::request);
-                        trainingStatus(exchange);
-                    });
-        }
-    }
-
-    private void trainingStatus(Exchange exchange) {
-        if (training.isEmpty()) {
-            String message = "Start this node with bin/neurod, which also starts the trainer.";
-            Responses.text(exchange, 409, message);
-        } else {
-            json(
-                    exchange,
-                    new AdminReply.Training(
-                            training.get().lastResult(), training.get().hasFailed()));
         }
     }
 

@@ -158,13 +158,6 @@ public final class Options {
                 paramLabel = "MODE",
                 description = "Prefetching: off, thrifty or normal. Default: thrifty.")
         Value prefetch = Value.NONE;
-
-        @Option(
-                names = "--train-every",
-                paramLabel = "DURATION",
-                description =
-                        "Train a prediction model at most this often, 10m to 30d. Default: off.")
-        Value trainEvery = Value.NONE;
     }
 
     static final class EdgeGroup {

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param eviction the eviction policy
  * @param objective what the learned eviction policy maximizes
  * @param prefetching how aggressively the edge prefetches
- * @param training how models are trained; empty if they cannot be
  * @param raftListen listen address of the Raft port
  * @param raftSecurity secret and TLS files of the Raft port; required unless it listens on loopback
  * @param nodes all nodes including this one; empty for a standalone node
@@ -47,7 +46,6 @@ public record Settings(
         Eviction eviction,
         CacheObjective objective,
         PrefetchMode prefetching,
-        Optional<Training> training,
         HostPort raftListen,
         SecurityFiles raftSecurity,
         List<Nodes.Member> nodes,
@@ -60,13 +58,6 @@ public record Settings(
         Duration drainDelay,
         LogSettings log,
         Optional<AccessLogSettings> accessLog) {
-    /**
-     * How models are trained.
-     *
-     * @param every minimum time between two training runs; 0 if only operators start them
-     * @param program path of {@code bin/neurod}, which starts the trainer
-     */
-    public record Training(Duration every, Path program) {}
 
     /** The copy of the cluster's origins.yaml in the data directory. */
     private static final String CLUSTER_ORIGINS = "origins.yaml";
@@ -176,10 +167,7 @@ public record Settings(
         line.append(" eviction=").append(eviction.label());
         line.append(" objective=").append(Values.label(objective));
         line.append(" prefetch=").append(prefetching.label());
-        training.filter(schedule -> schedule.every().isPositive())
-                .ifPresent(schedule ->
-                        line.append(" train-every=")
-                                .append(Units.formatDuration(schedule.every())));
+
         line.append(" nodes=").append(Math.max(1, nodes.size()));
         line.append(" raft-listen=").append(raftListen);
         line.append(" raft-security=").append(describe(raftSecurity));

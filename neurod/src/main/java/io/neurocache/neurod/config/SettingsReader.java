@@ -35,12 +35,6 @@ final class SettingsReader {
     private static final Duration REMOTE_DRAIN_DELAY = Duration.ofSeconds(5);
     private static final Duration MAX_DRAIN_DELAY = Duration.ofMinutes(10);
 
-    /** System property with the path of bin/neurod, set by that script. */
-    private static final String PROGRAM = "neurocache.program";
-
-    private static final Duration MIN_TRAINING_INTERVAL = Duration.ofMinutes(10);
-    private static final Duration MAX_TRAINING_INTERVAL = Duration.ofDays(30);
-
     private final Options options;
     private final ConfigErrors configErrors = new ConfigErrors();
 
@@ -75,7 +69,6 @@ final class SettingsReader {
                         eviction,
                         objective(eviction),
                         choice(options.cache.prefetch, PrefetchMode.THRIFTY),
-                        training(),
                         raftListen(nodes, id, nodesFile, raftSecurity),
                         raftSecurity,
                         nodes.list(),
@@ -259,32 +252,6 @@ final class SettingsReader {
             values.put(limit, Values.limit(limit, text));
         } catch (IllegalArgumentException e) {
             configErrors.add(source, key + " " + ConfigErrors.quoted(text) + ": " + e.getMessage());
-        }
-    }
-
-    private Optional<Settings.Training> training() {
-        Duration every =
-                value(options.cache.trainEvery, SettingsReader::trainingInterval, Duration.ZERO);
-        String program = System.getProperty(PROGRAM);
-        if (program == null) {
-            if (!every.isZero()) {
-                configErrors.add(
-                        options.cache.trainEvery.source(),
-                        "requires that neurod was started with bin/neurod, which also starts the"
-                                + " trainer");
-            }
-            return Optional.empty();
-        }
-        return Optional.of(new Settings.Training(every, Path.of(program)));
-    }
-
-    private static Duration trainingInterval(String text) {
-        try {
-            return text.equals("off")
-                    ? Duration.ZERO
-                    : Values.duration(MIN_TRAINING_INTERVAL, MAX_TRAINING_INTERVAL).apply(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + ", or off", e);
         }
     }
 

@@ -8,7 +8,6 @@ import io.neurocache.edge.insight.RouteTraffic;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBody.KeyCount;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.Expert;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.slab.SlabMap;
@@ -55,7 +54,7 @@ final class CacheEvents {
 
     private final Edge edge;
     private final Supplier<ObjectNode> metrics;
-    private final Supplier<PredictionStatus> prediction;
+
     private final EvictionManager eviction;
     private final Summary hits;
     private final Summary misses;
@@ -63,7 +62,7 @@ final class CacheEvents {
 
     private int seconds = IDLE_SECONDS;
     private @Nullable ObjectNode lastStats;
-    private String lastModel = "";
+
     private String lastPolicy = "";
     private int[] occupied = {};
     private int[] classes = {};
@@ -75,13 +74,12 @@ final class CacheEvents {
     CacheEvents(
             Edge edge,
             Supplier<ObjectNode> metrics,
-            Supplier<PredictionStatus> prediction,
             EvictionManager eviction,
             Keys keys,
             Consumer<EventBody> publisher) {
         this.edge = edge;
         this.metrics = metrics;
-        this.prediction = prediction;
+
         this.eviction = eviction;
         this.hits = new Summary(EventBody.Hits::new, Outcome.HITS, keys.hits, edge::addHits);
         this.misses = new Summary(EventBody.Misses::new, Outcome.MISSES, keys.misses, (_, _) -> {});
@@ -143,7 +141,6 @@ final class CacheEvents {
     void publishState() {
         stats();
         map();
-        model();
         policy();
     }
 
@@ -209,19 +206,6 @@ final class CacheEvents {
         int[] occ = Arrays.copyOfRange(occupied, from, to);
         int[] cls = Arrays.copyOfRange(classes, from, to);
         publisher.accept(new EventBody.SlabRange(occupied.length, from, occ, cls));
-    }
-
-    private void model() {
-        PredictionStatus status = prediction.get();
-        String id = status.gpt().isLive() ? status.model() : "";
-        if (!id.equals(lastModel)) {
-            lastModel = id;
-            var prefetches = status.stats().prefetches();
-            boolean isKnown = prefetches.used() + prefetches.late() + prefetches.unused() > 0;
-            double precision = isKnown ? prefetches.precision() : Double.NaN;
-            publisher.accept(
-                    new EventBody.Model(id, precision, status.steps().quantileMillis(.5) * 1_000));
-        }
     }
 
     private void policy() {

@@ -12,7 +12,6 @@ import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.events.journal.EventBus;
 import io.neurocache.neurod.events.journal.JournalLimits;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.Message;
@@ -194,12 +193,10 @@ public final class NodeEvents implements AutoCloseable {
      *
      * @param metrics renders the object of /metrics.json
      */
-    public void start(
-            Edge edge, Supplier<ObjectNode> metrics, Supplier<PredictionStatus> prediction) {
+    public void start(Edge edge, Supplier<ObjectNode> metrics) {
         isStarted = true;
         CacheEvents cache =
-                new CacheEvents(
-                        edge, metrics, prediction, eviction, objects.keys, eventBus::publish);
+                new CacheEvents(edge, metrics, eviction, objects.keys, eventBus::publish);
         eventBus.start(new Ticker(cache)::tick, peerEventSync::eventsLost);
     }
 

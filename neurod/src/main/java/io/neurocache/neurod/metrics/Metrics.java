@@ -301,11 +301,7 @@ final class Metrics {
     }
 
     private static void learning(Section predict) {
-        predict.json("model", "Models in use.", Sample::model);
-        predict.json(
-                "model_problem",
-                "Why the cluster's active model is not used; empty if it is.",
-                s -> s.prediction.modelProblem());
+
         predict.counter("steps", "Requests used for learning.", s -> s.pipeline.steps());
         predict.gauge(
                 "followed",
@@ -327,31 +323,6 @@ final class Metrics {
                 "inference_seconds{quantile}",
                 "Time to learn from a response and rank the next objects, off the hit path.",
                 s -> Sample.quantiles(s.prediction.steps(), 1e-3));
-        predict.counter(
-                "gpt_answers",
-                "Predictions made by the GPT-2 model.",
-                s -> s.prediction.gpt().predictions());
-        predict.counter(
-                "gpt_dropped",
-                "Predictions that the GPT-2 model had no time for.",
-                s -> s.prediction.gpt().dropped());
-        predict.counter(
-                "gpt_failed",
-                "GPT-2 models abandoned after an error.",
-                s -> s.prediction.gpt().failed());
-        predict.gauge(
-                "trainer_running",
-                "1 while this node runs a trainer.",
-                s -> s.training.isRunning() ? 1 : 0);
-        predict.counter("trainer_runs", "Trainers started.", s -> s.training.runs());
-        predict.counter(
-                "trainer_failed", "Trainer runs that produced no model.", s -> s.training.failed());
-        predict.counter(
-                "models_refused",
-                "Trained models that were not better.",
-                s -> s.training.refused());
-        predict.counter(
-                "models_published", "Models activated by this node.", s -> s.training.published());
     }
 
     private static void eviction(Section predict) {

@@ -14,7 +14,6 @@ import io.neurocache.neurod.health.ClusterCheck;
 import io.neurocache.neurod.health.HealthMonitor;
 import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.prediction.PredictionService;
-import io.neurocache.neurod.training.TrainingScheduler;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
@@ -39,7 +38,6 @@ public final class NodeMetrics implements AutoCloseable {
             ClusterServer raft,
             Cluster cluster,
             PredictionService prediction,
-            Optional<TrainingScheduler> training,
             EvictionManager eviction,
             CertificateManager certificates,
             NodeEvents events,

@@ -13,8 +13,6 @@ import io.neurocache.neurod.health.HealthMonitor;
 import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.prediction.PredictionStatus;
-import io.neurocache.neurod.training.TrainingScheduler;
-import io.neurocache.neurod.training.TrainingStatus;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.pipeline.PredictionPipelineStats;
 import io.neurocache.predict.prefetch.PrefetchStats;
@@ -44,8 +42,6 @@ final class Sample {
     /** The most origins in /metrics. */
     private static final int MAX_ORIGIN_SERIES = 200;
 
-    private static final int NAME_DIGITS = 12;
-
     /** The histograms with quantiles of the last minute, besides those of origins. */
     enum Timer {
         HITS,
@@ -64,7 +60,7 @@ final class Sample {
     final PredictionStatus prediction;
     final PredictionPipelineStats pipeline;
     final PrefetchStats prefetches;
-    final TrainingStatus training;
+
     final Map<String, RouteTraffic> routes;
     final RouteTraffic total;
 
@@ -90,7 +86,7 @@ final class Sample {
         prediction = parts.prediction().status();
         pipeline = prediction.stats();
         prefetches = pipeline.prefetches();
-        training = parts.training().map(TrainingScheduler::status).orElse(TrainingStatus.OFF);
+
         guard = parts.eviction().guardStats().orElse(null);
         routes = edge.traffic().routes();
         total = RouteTraffic.sum(routes.values());
@@ -118,13 +114,6 @@ final class Sample {
     /** Returns the last minute of one of the {@link #timers}. */
     Histogram recent(Object timer) {
         return node.lastMinute().of(timer, Objects.requireNonNull(timers.get(timer)));
-    }
-
-    /** Returns the ranker, which is always active, and the start of the GPT-2 model's name. */
-    String model() {
-        return prediction.gpt().isLive()
-                ? "ranker+gpt-" + prediction.model().substring(0, NAME_DIGITS)
-                : "ranker";
     }
 
     /** Reads the guard of a learned policy; null with another policy. */

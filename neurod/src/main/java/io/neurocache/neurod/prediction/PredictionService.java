@@ -6,16 +6,11 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.Edge;
 import io.neurocache.neurod.config.PrefetchMode;
 import io.neurocache.predict.links.PageLinks;
-import io.neurocache.predict.model.ModelException;
-import io.neurocache.predict.nextkey.CandidateSource;
 import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.pipeline.BackgroundModel;
 import io.neurocache.predict.pipeline.EventConsumer;
 import io.neurocache.predict.pipeline.EventRing;
-import io.neurocache.predict.pipeline.ModelStats;
 import io.neurocache.predict.pipeline.PredictionPipeline;
-import io.neurocache.predict.pipeline.PredictionPipeline.OtherModel;
 import io.neurocache.predict.pipeline.PredictionPipeline.Predictors;
 import io.neurocache.predict.record.AccessRecorder;
 import io.neurocache.predict.record.RecordLimits;
@@ -23,10 +18,7 @@ import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -56,11 +48,10 @@ public final class PredictionService implements AutoCloseable {
 
     private final EventConsumer eventConsumer;
     private final Thread thread;
-    private final Optional<BackgroundModel> model;
-    private final ModelSync models;
-    private final ScheduledExecutorService modelExecutor =
+
+    private final ScheduledExecutorService checks =
             Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("models").factory());
+                    Thread.ofPlatform().daemon().name("predict-switch").factory());
     private final ClusterAccess cluster;
     private final PrefetchMode configuredMode;
     private volatile PrefetchMode prefetchMode;
@@ -69,9 +60,8 @@ public final class PredictionService implements AutoCloseable {
      * Where the service keeps its data.
      *
      * @param record the directory of the access record
-     * @param models the directory of the models
      */
-    public record Storage(Path record, Path models) {}
+    public record Storage(Path record) {}
 
     /**
      * Starts the prediction thread.
@@ -94,35 +84,19 @@ public final class PredictionService implements AutoCloseable {
         ring = requests.ring();
 
         recorder = AccessRecorder.open(storage.record(), RecordLimits.DEFAULT, new RecordedKeys());
-        model =
-                ServiceLoader.load(BackgroundModel.Provider.class)
-                        .findFirst()
-                        .map(this::startModel);
+
         PageLinks links = new PageLinks(LINKS_BYTES);
-        List<CandidateSource> sources = new ArrayList<>(List.of(links));
-        model.ifPresent(each -> sources.add(each.source()));
-        OtherModel other =
-                model.<OtherModel>map(each -> each::recordRequest).orElse(OtherModel.NONE);
+
         predictionPipeline =
                 new PredictionPipeline(
-                        new Predictors(() -> new Ranker(seededConfig(), sources), links, other),
+                        new Predictors(() -> new Ranker(seededConfig(), List.of(links)), links),
                         prefetchMode.config(),
                         recorder,
                         new EdgeCacheAccess(edge, cluster, ring, listener),
                         CORE_SHARE,
                         System::nanoTime);
-        models = new ModelSync(storage.models(), new EdgeModels(edge, cluster), model);
         eventConsumer = new EventConsumer(ring, new NotifyingEvents(predictionPipeline, listener));
         thread = Thread.ofPlatform().daemon().name("predict").start(eventConsumer);
-    }
-
-    private BackgroundModel startModel(BackgroundModel.Provider provider) {
-        return provider.start(
-                ring::rankAgain,
-                failure ->
-                        LOG.warn(
-                                "stopped using the prediction model after an error: {}",
-                                failure.getMessage()));
     }
 
     /** Uses a random seed, so that clients cannot choose keys that collide in the tables. */
@@ -137,14 +111,11 @@ public final class PredictionService implements AutoCloseable {
                 ThreadLocalRandom.current().nextLong());
     }
 
-    /**
-     * Starts to follow the cluster's active model, and whether it prefetches. The edge must listen
-     * already.
-     */
+    /** Starts to follow whether the cluster prefetches. */
     public void followCluster() {
         var _ =
-                modelExecutor.scheduleWithFixedDelay(
-                        this::checkModel, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+                checks.scheduleWithFixedDelay(
+                        this::checkSwitch, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
     private void switchPrefetching(Content state) {
@@ -158,13 +129,13 @@ public final class PredictionService implements AutoCloseable {
     }
 
     /** Catches errors, because an exception would cancel the periodic check. */
-    private void checkModel() {
+    private void checkSwitch() {
         try {
             cluster.readValue(
                     ModelNames.PREFETCHING_KEY, known -> known.ifPresent(this::switchPrefetching));
-            models.check();
+
         } catch (RuntimeException e) {
-            LOG.error("cannot check which prediction model is active", e);
+            LOG.error("cannot check whether the cluster prefetches", e);
         }
     }
 
@@ -172,25 +143,20 @@ public final class PredictionService implements AutoCloseable {
     public PredictionStatus status() {
         return new PredictionStatus(
                 prefetchMode.label(),
-                models.modelInUse(),
-                models.problem(),
                 predictionPipeline.stats(),
                 predictionPipeline.steps(),
-                model.map(BackgroundModel::stats).orElse(ModelStats.NONE),
                 ring.dropped());
     }
 
     @Override
     public void close() {
-        modelExecutor.shutdownNow();
+        checks.shutdownNow();
         eventConsumer.close();
         try {
-            if (!modelExecutor.awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                LOG.warn("the model check did not stop in time");
+            if (!checks.awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                LOG.warn("the check did not stop in time");
             }
-            if (model.isPresent()) {
-                model.get().close();
-            }
+
             if (thread.join(STOP_TIMEOUT)) {
                 recorder.close();
 
@@ -199,8 +165,7 @@ public final class PredictionService implements AutoCloseable {
                         "the prediction thread did not stop in time, the last access records are"
                                 + " lost");
             }
-        } catch (ModelException e) {
-            LOG.warn("cannot close the model: {}", e.getMessage());
+
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,29 +43,6 @@ final class SettingsTest {
 
     private Path file(String name, String text) throws Exception {
         return Files.writeString(directory.resolve(name), text);
-    }
-
-    @Test
-    void trainingRequiresTheStartScript() throws ConfigException {
-        assertEquals(Optional.empty(), read().training());
-        flag("--train-every", "off");
-        assertEquals(Optional.empty(), read().training());
-        flag("--train-every", "6h");
-        assertTrue(errors().getFirst().contains("bin/neurod"), errors().getFirst());
-        System.setProperty("neurocache.program", "/opt/neurocache/bin/neurod");
-        try {
-            Settings.Training expected =
-                    new Settings.Training(
-                            Duration.ofHours(6), Path.of("/opt/neurocache/bin/neurod"));
-            assertEquals(Optional.of(expected), read().training());
-            assertTrue(read().describe().contains(" train-every=6h "), read().describe());
-            flag("--train-every", "1m");
-            assertTrue(
-                    errors().getFirst().contains("must be between 10m and 30d, or off"),
-                    errors().getFirst());
-        } finally {
-            System.clearProperty("neurocache.program");
-        }
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.prediction.PredictionStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +25,7 @@ class CacheEventsTest {
     private final TopKeys hits = new TopKeys();
     private final TopKeys misses = new TopKeys();
     private String metrics = "{\"node\":1,\"kv\":{\"a\":1},\"process\":{\"up\":1}}";
-    private boolean isModelLive;
+
     private Edge edge;
     private CacheEvents events;
 
@@ -43,7 +42,6 @@ class CacheEventsTest {
                 new CacheEvents(
                         edge,
                         () -> TestEdge.metrics(metrics),
-                        this::prediction,
                         eviction,
                         new CacheEvents.Keys(hits, misses),
                         recorder);
@@ -58,10 +56,6 @@ class CacheEventsTest {
         for (int i = 0; i < count; i++) {
             edge.traffic().responseEnded(EndedResponse.of(outcome, 200, null));
         }
-    }
-
-    private PredictionStatus prediction() {
-        return TestEdge.prediction(isModelLive);
     }
 
     @Test
@@ -110,17 +104,15 @@ class CacheEventsTest {
 
     @Test
     void publishesTheWholeStateAtFirst() {
-        isModelLive = true;
+
         events.publishState();
         List<EventRecorder.Event> all = recorder.drain();
         assertEquals(
-                List.of("stats", "slab", "model", "policy"),
+                List.of("stats", "slab", "policy"),
                 all.stream().map(EventRecorder.Event::type).toList());
         assertEquals("\"stats\":" + metrics, all.getFirst().members());
         assertEquals(0L, all.get(1).get("base"));
-        assertEquals("abc", all.get(2).get("id"));
-        assertEquals(.75, all.get(2).get("precision"));
-        assertEquals("learned", all.get(3).get("name"));
+        assertEquals("learned", all.get(2).get("name"));
         events.publishState();
         assertEquals(List.of(), recorder.drainText());
     }
@@ -137,15 +129,5 @@ class CacheEventsTest {
         metrics = metrics.replace("\"a\":1", "\"a\":2");
         events.publishState();
         assertEquals("\"stats\":" + metrics, recorder.drainOne().members());
-    }
-
-    @Test
-    void publishesAnEmptyNameWithoutAModel() {
-        isModelLive = true;
-        events.publishState();
-        recorder.drain();
-        isModelLive = false;
-        events.publishState();
-        assertEquals("", recorder.drainOne().get("id"));
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.events;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.neurocache.base.Histogram;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
@@ -14,10 +13,6 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.StandaloneCluster;
 import io.neurocache.neurod.eviction.EvictionManager;
-import io.neurocache.neurod.prediction.PredictionStatus;
-import io.neurocache.predict.pipeline.ModelStats;
-import io.neurocache.predict.pipeline.PredictionPipelineStats;
-import io.neurocache.predict.prefetch.PrefetchStats;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,13 +48,5 @@ final class TestEdge {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    static PredictionStatus prediction(boolean isModelLive) {
-        PrefetchStats prefetches = new PrefetchStats(4, 3, 0, 1, 0, 0, 0, 0, 0, 0, 0, .75, false);
-        PredictionPipelineStats stats =
-                new PredictionPipelineStats(0, prefetches, 0, 0, 0, 0, 0, 0, 0, 0);
-        ModelStats gpt = new ModelStats(isModelLive, 0, 0, 0, 0);
-        return new PredictionStatus("on", "abc", "", stats, new Histogram(), gpt, 0);
     }
 }

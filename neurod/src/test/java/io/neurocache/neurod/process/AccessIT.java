@@ -118,8 +118,6 @@ class AccessIT {
         "GET, /admin/host, read",
         "GET, /admin/logs, read",
         "GET, /admin/threads, read",
-        "GET, /admin/training, read",
-        "POST, /admin/training, admin",
         "POST, /admin/reload, admin",
         "GET, /admin/profile?seconds=1, read",
         "GET, /admin/session, read",

@@ -9,10 +9,7 @@ import io.neurocache.raft.testing.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -106,63 +103,5 @@ class LauncherIT {
     void anArchiveWithoutJarsBuildsNothing() throws Exception {
         String output = run(1, "neurod", Map.of());
         assertTrue(output.contains("unpack the archive again"), output);
-    }
-
-    /** Makes an archive's directories, and a part whose library has this content. */
-    private Path archive(String library) throws Exception {
-        Files.createDirectories(root.resolve("lib/gpt"));
-        Files.writeString(root.resolve("lib/neurod.jar"), "");
-        Files.writeString(root.resolve("lib/gpt/gpt.jar"), "");
-        Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(library.getBytes(UTF_8));
-        Files.writeString(
-                root.resolve("bin/gpt.sha256"),
-                HexFormat.of().formatHex(digest) + "  onnxruntime-1.0.jar\n");
-        return Files.writeString(root.resolve("downloaded"), library);
-    }
-
-    private String add(int code, Map<String, String> environment, String... arguments)
-            throws Exception {
-        Map<String, String> all = new HashMap<>(environment);
-        all.put("HOME", root.toString());
-        return run(code, "neurod", all, arguments);
-    }
-
-    @Test
-    void aPartIsLoadedLastOnceItIsAdded() throws Exception {
-        Path file = archive("a library");
-        String daemon = root.toRealPath() + "/lib/neurod.jar";
-        assertTrue(run(0, "neurod", Map.of()).contains("-cp " + daemon + " "));
-        String output = add(0, Map.of(), "add", "gpt", file.toString());
-        assertTrue(output.contains("restart neurod"), output);
-        String gpt = root.toRealPath() + "/lib/gpt/";
-        String jars = daemon + ":" + gpt + "gpt.jar:" + gpt + "onnxruntime-1.0.jar";
-        assertTrue(run(0, "neurod", Map.of()).contains("-cp " + jars + " "));
-        assertTrue(run(0, "neurod", Map.of("NEURO_GPT", "never")).contains("-cp " + daemon + " "));
-    }
-
-    @Test
-    void aPartIsDownloadedFromMavenCentralOrAMirror() throws Exception {
-        Path file = archive("a library");
-        Path mirror = root.resolve("com/microsoft/onnxruntime/onnxruntime/1.0");
-        Files.createDirectories(mirror);
-        Map<String, String> url = Map.of("MVNW_REPOURL", "file://" + root);
-        String output = add(1, url, "add", "gpt");
-        assertTrue(output.contains("hint: on a machine with access, download "), output);
-        Files.copy(file, mirror.resolve("onnxruntime-1.0.jar"));
-        add(0, url, "add", "gpt");
-        assertEquals("a library", Files.readString(root.resolve("lib/gpt/onnxruntime-1.0.jar")));
-    }
-
-    @Test
-    void aDamagedPartIsNotAdded() throws Exception {
-        Path file = archive("a library");
-        Files.writeString(file, "half a lib");
-        String output = add(1, Map.of(), "add", "gpt", file.toString());
-        assertTrue(output.contains("error: this is not onnxruntime-1.0.jar"), output);
-        try (Stream<Path> files = Files.list(root.resolve("lib/gpt"))) {
-            assertEquals(1, files.count(), "only gpt.jar");
-        }
-        assertTrue(add(2, Map.of(), "add", "everything").contains("neurod add gpt"));
     }
 }

@@ -2,8 +2,6 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import ai.onnxruntime.OrtEnvironment;
-import io.neurocache.predict.gpt.GptService;
 import io.neurocache.raft.testing.Subprocess;
 import java.io.File;
 import java.io.IOException;
@@ -65,16 +63,6 @@ final class PackagedNeurod {
         return jars("lib").stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    /** Returns a JVM option that adds the optional part for GPT-2 to the class path. */
-    static String withGpt() {
-        String parts =
-                Stream.of(GptService.class, OrtEnvironment.class)
-                        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                        .map(location -> Path.of(URI.create(location.toString())).toString())
-                        .collect(Collectors.joining(File.pathSeparator));
-        return "-Djava.class.path=" + CLASS_PATH + File.pathSeparator + parts;
     }
 
     /** Returns the jars of the program in {@code lib}, or that of the demo in {@code demo}. */

@@ -8,12 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.neurocache.cluster.client.RaftClient;
-import io.neurocache.cluster.protocol.ModelNames;
-import io.neurocache.predict.gpt.TestModels;
 import io.neurocache.predict.record.AccessRecord;
 import io.neurocache.predict.record.AccessRecords;
-import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,10 +19,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -251,51 +245,5 @@ class PredictionSlowIT {
             }
             assertEquals(2, fetches.get("/short.png"));
         }
-    }
-
-    @Test
-    void allNodesUseAnActivatedModel() throws Exception {
-        byte[] model = TestModels.file(1, Map.of()).toByteArray();
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(model);
-        String name = HexFormat.of().formatHex(digest);
-        try (NeurodCluster cluster =
-                        NeurodCluster.start(
-                                folder,
-                                3,
-                                "--origins",
-                                routes.toString(),
-                                "--prefetch",
-                                "thrifty",
-                                PackagedNeurod.withGpt());
-                RaftClient client = cluster.client(Duration.ofSeconds(30))) {
-            String path = "/cache/" + ModelNames.cacheKey(name);
-            assertEquals(201, cluster.node(1).put(path, model).statusCode());
-            client.put(ModelNames.ACTIVE_KEY, ByteString.utf8(name));
-            for (int node = 0; node < 3; node++) {
-                awaitModel(cluster.node(node), "ranker+gpt-" + name.substring(0, 12));
-            }
-            visit(cluster.node(2), "/cache");
-            cluster.await(() -> metric(cluster.node(2), "gpt_answers") > 0, () -> "GPT answers");
-            client.del(ModelNames.ACTIVE_KEY);
-            for (int node = 0; node < 3; node++) {
-                awaitModel(cluster.node(node), "ranker");
-            }
-        }
-    }
-
-    private static void awaitModel(NeurodProcess node, String model) {
-        node.await(
-                () -> {
-                    try {
-                        byte[] json = node.get("/metrics.json").body();
-                        return new String(json, UTF_8).contains("\"model\":\"" + model + "\"");
-                    } catch (IOException e) {
-                        return false;
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                        return false;
-                    }
-                },
-                "the model " + model);
     }
 }

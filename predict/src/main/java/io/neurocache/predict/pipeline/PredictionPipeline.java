@@ -49,7 +49,7 @@ public final class PredictionPipeline implements Events {
     private final Supplier<Ranker> newRanker;
     private @Nullable Ranker ranker;
     private final PageLinks pageLinks;
-    private final OtherModel other;
+
     private final LinkReader linkReader;
     private final PrefetchPlanner prefetchPlanner;
     private final PrefetchGainEstimator gainEstimator = new PrefetchGainEstimator();
@@ -73,25 +73,12 @@ public final class PredictionPipeline implements Events {
     private volatile PredictionPipelineStats latestStats;
 
     /**
-     * A second model that receives the same requests as the ranker, and predicts in the background.
-     */
-    @FunctionalInterface
-    public interface OtherModel {
-        /** Does nothing. */
-        OtherModel NONE = (_, _, _, _) -> {};
-
-        /** Called with each request of a client; must not block. */
-        void recordRequest(long client, long seconds, String key, ResourceKind resourceKind);
-    }
-
-    /**
      * What predicts the next requests.
      *
      * @param ranker creates a ranker that uses the same {@code pageLinks}; called with the first
      *     request, because a ranker takes some megabytes
-     * @param other receives each request before the ranker learns from it
      */
-    public record Predictors(Supplier<Ranker> ranker, PageLinks pageLinks, OtherModel other) {}
+    public record Predictors(Supplier<Ranker> ranker, PageLinks pageLinks) {}
 
     /**
      * Creates a pipeline.
@@ -109,7 +96,7 @@ public final class PredictionPipeline implements Events {
             LongSupplier nanoClock) {
         this.newRanker = predictors.ranker;
         this.pageLinks = predictors.pageLinks;
-        this.other = predictors.other;
+
         this.linkReader = new LinkReader(LinkParser.Limits.DEFAULT);
         this.prefetchPlanner = new PrefetchPlanner(prefetches, cacheAccess, known::expectedBytes);
         this.recorder = recorder;
@@ -146,7 +133,7 @@ public final class PredictionPipeline implements Events {
         gainEstimator.requested(
                 key, object.bytes, object.lifetimeSeconds, atMillis, cacheAccess.usedBytes());
         Ranker learning = ranker();
-        other.recordRequest(client, atMillis / 1_000, key, object.resourceKind);
+
         learning.learn(client, atMillis / 1_000, key, object.resourceKind);
         prefetchPlanner.decide(learning.rank(client));
         refresh(key, object, how, secondsFresh);

@@ -9,7 +9,6 @@ import io.neurocache.predict.links.PageLinks;
 import io.neurocache.predict.links.StoredText;
 import io.neurocache.predict.nextkey.Ranker;
 import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.pipeline.PredictionPipeline.OtherModel;
 import io.neurocache.predict.prefetch.PrefetchConfig;
 import io.neurocache.predict.record.AccessRecord;
 import io.neurocache.predict.record.AccessRecord.ResponseKind;
@@ -48,7 +47,7 @@ class PredictionPipelineTest {
     private PredictionPipeline pipeline(PrefetchConfig prefetches) {
         PageLinks links = new PageLinks(1 << 20);
         Ranker ranker = new Ranker(new RankerConfig(4_096, 4_096, 256, 64, 16, 0), List.of(links));
-        var predictors = new PredictionPipeline.Predictors(() -> ranker, links, OtherModel.NONE);
+        var predictors = new PredictionPipeline.Predictors(() -> ranker, links);
         return new PredictionPipeline(predictors, prefetches, recorder, cache, 1, () -> nanos);
     }
 

@@ -2,11 +2,7 @@ package io.neurocache.trainer;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.neurocache.predict.evaluation.GptEvaluation;
 import io.neurocache.predict.model.ModelFile;
-import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.trace.Trace;
-import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -42,9 +38,6 @@ public final class TrainerMain {
 
     /** The training exceeded its time limit. */
     public static final int TIMED_OUT = 4;
-
-    /** There are too few requests to evaluate a model, so none was trained. */
-    public static final int TOO_FEW_REQUESTS = 5;
 
     private static final int GRACE_SECONDS = 300;
 
@@ -129,23 +122,13 @@ public final class TrainerMain {
         err.printf(
                 "train: %d requests for %d keys in %d sessions%n",
                 corpus.requests(), corpus.keys(), corpus.sessions().size());
-        if (request.evaluationTrace().isPresent()
-                && request.requestsToEvaluate(corpus) < GptEvaluation.MIN_STEPS) {
-            err.printf(
-                    "train: %d requests to evaluate a model, at least %d needed%n",
-                    request.requestsToEvaluate(corpus), GptEvaluation.MIN_STEPS);
-            return TOO_FEW_REQUESTS;
-        }
+
         TrainingResult result =
                 new GptTrainer(corpus, request.options(), from(request))
                         .train(text -> err.println("train: " + text));
         result.model().write(request.out());
-        Optional<GptEvaluation> evaluation = Optional.empty();
-        if (request.evaluationTrace().isPresent()) {
-            Trace trace = TraceReader.read(request.evaluationTrace().get());
-            evaluation = Optional.of(GptEvaluation.of(trace, RankerConfig.DEFAULT, result.model()));
-        }
-        report(result, evaluation, request.out(), out);
+
+        report(result, request.out(), out);
         return OK;
     }
 
@@ -155,8 +138,7 @@ public final class TrainerMain {
                 : Optional.empty();
     }
 
-    private static void report(
-            TrainingResult result, Optional<GptEvaluation> evaluation, Path file, PrintStream out)
+    private static void report(TrainingResult result, Path file, PrintStream out)
             throws IOException {
         try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
             json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
@@ -172,23 +154,10 @@ public final class TrainerMain {
             json.writeStringField("precision", result.choice().precision().text());
             json.writeNumberField("float32_probability", result.choice().exact());
             json.writeNumberField("int8_probability", result.choice().small());
-            if (evaluation.isPresent()) {
-                evaluation(evaluation.get(), json);
-            }
+
             json.writeEndObject();
         }
         out.println();
         out.flush();
-    }
-
-    private static void evaluation(GptEvaluation evaluation, JsonGenerator json)
-            throws IOException {
-        json.writeBooleanField("pays", evaluation.isWorthActivating());
-        json.writeNumberField("judged_steps", evaluation.steps());
-        json.writeNumberField("top1_without", evaluation.without());
-        json.writeNumberField("top1_with", evaluation.with());
-        json.writeNumberField("won", evaluation.comparison().won());
-        json.writeNumberField("lost", evaluation.comparison().lost());
-        json.writeNumberField("p", evaluation.comparison().p());
     }
 }

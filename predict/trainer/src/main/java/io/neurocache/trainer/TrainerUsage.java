@@ -14,7 +14,6 @@ final class TrainerUsage {
     static final String WITH_PARENT = "--with-parent";
     private static final String FROM = "--from";
     private static final String UNTIL = "--until";
-    private static final String EVALUATE = "--judge";
 
     private static final int WIDTH = 100;
     private static final int DEFAULT_MAX_REQUESTS = 1_000_000;
@@ -34,7 +33,6 @@ final class TrainerUsage {
         "  2  invalid usage",
         "  3  the input of --with-parent ended",
         "  4  exceeded twice the training time plus five minutes",
-        "  5  too few requests to evaluate a model",
         "",
     };
 
@@ -45,13 +43,7 @@ final class TrainerUsage {
             int maxRequests,
             TrainingOptions options,
             Optional<Path> from,
-            double until,
-            Optional<Path> evaluationTrace) {
-        /** Returns the approximate number of requests left for the evaluation. */
-        long requestsToEvaluate(Corpus corpus) {
-            return Math.round(corpus.requests() / until * (1 - until));
-        }
-    }
+            double until) {}
 
     private TrainerUsage() {}
 
@@ -98,10 +90,7 @@ final class TrainerUsage {
         option(spec, "--rate", "X", "learning rate; default " + byDefault.learningRate());
         option(spec, "--dropout", "X", "dropout rate, 0 to 1; default " + byDefault.dropout());
         option(spec, "--seed", "N", "random seed; default " + byDefault.seed());
-        flag(
-                spec,
-                "evaluate the model on the rest of the trace or record, left over by " + UNTIL,
-                EVALUATE);
+
         flag(spec, "exit when stdin is closed", WITH_PARENT);
         spec.addOption(
                 OptionSpec.builder("-h", "--help")
@@ -162,18 +151,7 @@ final class TrainerUsage {
                 parsed.hasMatchedOption(FROM)
                         ? Optional.of(path(parsed.matchedOptionValue(FROM, "")))
                         : Optional.empty(),
-                real(parsed, UNTIL, 1),
-                parsed.hasMatchedOption(EVALUATE)
-                        ? Optional.of(evaluationTrace(traces, parsed))
-                        : Optional.empty());
-    }
-
-    private static Path evaluationTrace(List<String> traces, ParseResult parsed) {
-        if (traces.size() > 1 || real(parsed, UNTIL, 1) == 1) {
-            throw new IllegalArgumentException(
-                    EVALUATE + " needs exactly one trace or record, and " + UNTIL + " below 1");
-        }
-        return path(traces.isEmpty() ? parsed.matchedOptionValue("--record", "") : traces.get(0));
+                real(parsed, UNTIL, 1));
     }
 
     private static Sequences sequences(List<String> traces, ParseResult parsed) {

@@ -6,18 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.neurocache.predict.gpt.GptConfig;
 import io.neurocache.predict.gpt.GptMetadata;
 import io.neurocache.predict.gpt.GptModel;
-import io.neurocache.predict.gpt.GptService;
 import io.neurocache.predict.gpt.GptShape;
 import io.neurocache.predict.gpt.Precision;
 import io.neurocache.predict.gpt.Vocabulary;
 import io.neurocache.predict.model.ModelFile;
-import io.neurocache.predict.nextkey.Ranker;
-import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.nextkey.Ranking;
-import io.neurocache.predict.nextkey.ResourceKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -130,29 +121,6 @@ class GptTrainerTest {
     }
 
     @Test
-    void theRankerUsesTheTrainedModel() throws Exception {
-        CountDownLatch answered = new CountDownLatch(3);
-        try (GptService service =
-                GptService.start(GptConfig.DEFAULT, _ -> answered.countDown(), _ -> {})) {
-            service.install(ModelFile.parse(trained().model().toByteArray()));
-            Ranker ranker =
-                    new Ranker(
-                            new RankerConfig(1_024, 1_024, 256, 64, 16, 0),
-                            List.of(service.source()));
-            for (int page = 5; page >= 3; page--) {
-                String key = "/pages/p" + page + ".html";
-                service.recordRequest(1, 10 - page, key, ResourceKind.PAGE);
-                ranker.learn(1, 10 - page, key, ResourceKind.PAGE);
-            }
-            assertTrue(answered.await(30, TimeUnit.SECONDS), "predictions were computed");
-            // The ranker has seen the backward order only up to here, but the model knows how it
-            // continues.
-            assertTrue(keys(ranker.rank(1)).contains("/pages/p2.html"), "p2 is offered");
-            assertEquals(3, service.stats().predictions());
-        }
-    }
-
-    @Test
     void theSameSeedGivesTheSameModel() throws IOException {
         assumeTrue(Torch.isAvailable(), Torch.absence());
         ModelFile one =
@@ -211,9 +179,5 @@ class GptTrainerTest {
                         TrainerException.class,
                         () -> new GptTrainer(corpus, options(1), Optional.empty()));
         assertTrue(String.valueOf(e.getMessage()).contains("not enough training data"));
-    }
-
-    private static List<String> keys(Ranking ranking) {
-        return IntStream.range(0, ranking.size()).mapToObj(ranking::key).toList();
     }
 }

@@ -74,35 +74,6 @@ class TrainerMainTest {
     }
 
     @Test
-    void theModelIsEvaluatedOnUnseenRequests() throws IOException {
-        assumeTrue(Torch.isAvailable(), Torch.absence());
-        int code =
-                run(
-                        "--trace",
-                        trace(40_000).toString(),
-                        "--until",
-                        "0.4",
-                        "--judge",
-                        "--out",
-                        folder.resolve("next.model").toString(),
-                        "--steps",
-                        "20",
-                        "--dim",
-                        "16",
-                        "--heads",
-                        "2",
-                        "--layers",
-                        "1");
-        assertEquals(TrainerMain.OK, code, err.toString(UTF_8));
-        String output = out.toString(UTF_8);
-        assertTrue(output.contains("\"pays\":false,\"judged_steps\":24000"), output);
-        String few = trace(30_000).toString();
-        String[] tooFew = {"--trace", few, "--until", "0.5", "--judge", "--out", few + ".model"};
-        assertEquals(TrainerMain.TOO_FEW_REQUESTS, run(tooFew));
-        assertFalse(Files.exists(Path.of(few + ".model")), "none was trained");
-    }
-
-    @Test
     void withParentItExitsWhenItsInputEnds() throws Exception {
         int code =
                 run(
@@ -139,8 +110,6 @@ class TrainerMainTest {
             {"--trace", "a", "--out", "b", "--steps", "0"},
             {"--trace", "a", "--out", "b", "--dropout", "1"},
             {"--trace", "a", "--out", "b", "--until", "2"},
-            {"--trace", "a", "--out", "b", "--judge"},
-            {"--trace", "a", "--trace", "c", "--out", "b", "--until", "0.5", "--judge"},
             {"--trace", "a", "--out", "b", "--nonsense"}
         };
         for (String[] args : wrong) {

@@ -6,13 +6,6 @@
  * token is a request. Its embedding is a sum of rows: one for the key, if it is hot, or for its
  * bucket; others for parts of its path, its resource kind and the time since the last request. So
  * even a key never seen before has a meaningful embedding. The output rows are such sums, too.
- *
- * <pre>{@code
- * GptService gpt = GptService.start(GptConfig.DEFAULT);
- * gpt.install(ModelFile.read(path)); // from the trainer; can be called again with a new model
- * Ranker ranker = new Ranker(RankerConfig.DEFAULT, List.of(gpt.source()));
- * gpt.asked(client, seconds, key, kind); // before ranker.learn(...)
- * }</pre>
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.predict.gpt;

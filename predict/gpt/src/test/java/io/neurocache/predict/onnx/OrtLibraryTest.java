@@ -4,14 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ai.onnxruntime.OrtEnvironment;
 import java.io.IOException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,17 +55,6 @@ class OrtLibraryTest {
         OrtLibrary.unpackTo(folder);
         assertEquals(size, Files.size(files.getFirst()));
         assertEquals(files, files(folder));
-    }
-
-    /** {@code neurod add gpt} installs only this file. */
-    @Test
-    void theReleasedVersionIsTheOneThatIsTested() throws Exception {
-        URL location = OrtEnvironment.class.getProtectionDomain().getCodeSource().getLocation();
-        Path jar = Path.of(location.toURI());
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
-        assertEquals(
-                HexFormat.of().formatHex(digest) + "  " + jar.getFileName(),
-                Files.readString(Path.of("..", "..", "bin", "gpt.sha256")).strip());
     }
 
     @Test

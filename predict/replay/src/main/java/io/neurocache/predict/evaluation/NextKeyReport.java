@@ -3,8 +3,6 @@ package io.neurocache.predict.evaluation;
 import static io.neurocache.predict.evaluation.Accuracy.Moment.AFTER_SERVING;
 import static io.neurocache.predict.evaluation.Accuracy.Moment.ON_ARRIVAL;
 
-import io.neurocache.predict.model.ModelException;
-import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.nextkey.RankerConfig;
 import io.neurocache.predict.trace.Trace;
 import java.util.ArrayList;
@@ -15,8 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compares the baselines and the ranker over a trace. With GPT-2 models, it adds them alone and as
- * a source of the ranker, and counts only the steps after the first model was trained.
+ * Compares the baselines and the ranker over a trace.
  *
  * <p>The baselines predict when the next request arrives, which favors them as much as published
  * results do. The others predict right after serving, as a daemon must.
@@ -30,34 +27,17 @@ public final class NextKeyReport {
 
     private NextKeyReport() {}
 
-    /**
-     * Returns one row per predictor; the last cells compare it with the ranker, step by step.
-     *
-     * @throws ModelException if a model is invalid, or no requests are later than its training
-     */
-    public static List<List<String>> rows(Trace trace, RankerConfig config, List<ModelFile> models)
-            throws ModelException {
-        try (GptReplay gpt = new GptReplay(models)) {
-            long after = gpt.start();
-            Accuracy ranker = Accuracy.of(new RankerPredictor(config), trace, AFTER_SERVING, after);
-            if (ranker.steps() == 0 && !models.isEmpty()) {
-                throw new ModelException(
-                        "the model was trained on all requests of this log, so there are none left"
-                                + " to judge it by; train it with --until 0.7, or use a later log");
-            }
-            Map<String, Accuracy> results = new LinkedHashMap<>();
-            results.put("markov-1", Accuracy.of(new PartialMatching(1), trace, ON_ARRIVAL, after));
-            results.put("ppm-3", Accuracy.of(new PartialMatching(3), trace, ON_ARRIVAL, after));
-            results.put("ranker", ranker);
-            if (!models.isEmpty()) {
-                results.put("gpt-2", Accuracy.of(gpt, trace, AFTER_SERVING, after));
-                Predictor mixed = gpt.mixedWithRanker(config);
-                results.put("ranker+gpt-2", Accuracy.of(mixed, trace, AFTER_SERVING, after));
-            }
-            List<List<String>> rows = new ArrayList<>();
-            results.forEach((model, result) -> rows.add(row(trace, model, result, ranker)));
-            return rows;
-        }
+    /** Returns one row per predictor; the last cells compare it with the ranker, step by step. */
+    public static List<List<String>> rows(Trace trace, RankerConfig config) {
+        long after = Long.MIN_VALUE;
+        Accuracy ranker = Accuracy.of(new RankerPredictor(config), trace, AFTER_SERVING, after);
+        Map<String, Accuracy> results = new LinkedHashMap<>();
+        results.put("markov-1", Accuracy.of(new PartialMatching(1), trace, ON_ARRIVAL, after));
+        results.put("ppm-3", Accuracy.of(new PartialMatching(3), trace, ON_ARRIVAL, after));
+        results.put("ranker", ranker);
+        List<List<String>> rows = new ArrayList<>();
+        results.forEach((model, result) -> rows.add(row(trace, model, result, ranker)));
+        return rows;
     }
 
     private static List<String> row(Trace trace, String model, Accuracy result, Accuracy ranker) {

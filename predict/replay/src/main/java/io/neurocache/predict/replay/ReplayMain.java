@@ -1,9 +1,7 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.predict.evaluation.NextKeyReport;
-import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.onnx.OrtLibrary;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
@@ -46,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "",
             "For research:",
             "  neurod replay trace.csv.gz --sizes 1%%,10%% --policies all -o csv",
-            "  neurod replay access.log --predict --gpt next.model",
+            "  neurod replay access.log --predict ",
             "",
         })
 public final class ReplayMain {
@@ -123,14 +121,6 @@ public final class ReplayMain {
     boolean isPredict;
 
     @Option(
-            names = "--gpt",
-            paramLabel = "MODEL",
-            description =
-                    "With --predict: evaluate models of neurod train, each on the requests after"
-                            + " its training. Can be repeated.")
-    List<Path> models = List.of();
-
-    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Print this help.")
@@ -198,22 +188,14 @@ public final class ReplayMain {
         return isPredict ? predict(out, err) : Replay.run(options, out, err, new ProgressLine(err));
     }
 
-    /** Reports how well the next object is predicted, and what GPT-2 models add. */
+    /** Reports how well the next object is predicted. */
     private int predict(PrintStream out, PrintStream err) throws IOException {
-        if (!models.isEmpty() && !OrtLibrary.isInstalled()) {
-            err.println("error: GPT-2 is not installed");
-            err.println("hint: run neurod add gpt");
-            return Replay.FAILED;
-        }
-        List<ModelFile> modelFiles = new ArrayList<>();
-        for (Path model : models) {
-            modelFiles.add(ModelFile.read(model));
-        }
+
         List<List<String>> rows = new ArrayList<>();
         for (Path file : files) {
             Trace trace = TraceReader.read(file);
             err.println(trace.name() + ": " + trace.requests() + " requests");
-            rows.addAll(NextKeyReport.rows(trace, RankerConfig.DEFAULT, modelFiles));
+            rows.addAll(NextKeyReport.rows(trace, RankerConfig.DEFAULT));
         }
         TableWriter.write(output, NextKeyReport.HEADER, rows, out);
         return Replay.OK;

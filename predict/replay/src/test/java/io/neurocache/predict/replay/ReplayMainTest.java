@@ -128,15 +128,4 @@ class ReplayMainTest {
         assertEquals(0, run("--help"));
         assertTrue(out.toString(UTF_8).contains("neurod replay FILE... [OPTION...]"));
     }
-
-    @Test
-    void reportsAnInvalidModel() {
-        assertEquals(
-                1, run(trace.toString(), "--predict", "--gpt", trace.toString()), "not a model");
-        assertTrue(
-                err.toString(UTF_8).contains("replay: invalid model file: "), err.toString(UTF_8));
-        String missing = folder.resolve("none.model").toString();
-        assertEquals(1, run(trace.toString(), "--predict", "--gpt", missing), "no such file");
-        assertEquals("", out.toString(UTF_8));
-    }
 }

@@ -52,9 +52,6 @@ public sealed interface AdminReply {
      */
     record Logs(long last, List<String> lines) implements AdminReply {}
 
-    /** {@code /admin/training}: the result of the last training; empty while it runs. */
-    record Training(String result, boolean failed) implements AdminReply {}
-
     /** {@code /admin/config/history}: the last versions of origins.yaml, latest first. */
     record ConfigHistory(List<ConfigVersion> versions) implements AdminReply {}
 
