@@ -44,6 +44,18 @@ class ArchitectureTest {
                     .areAssignableTo(Thread.class);
 
     @ArchTest
+    static final ArchRule warmingHasNoThreadsAndNoClock =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.neurocache.predict.warm")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage("java.util.concurrent..", "java.time..")
+                    .orShould()
+                    .dependOnClassesThat()
+                    .belongToAnyOf(Thread.class, System.class);
+
+    @ArchTest
     static final ArchRule predictionDependsOnNeitherHttpNorRaft =
             noClasses()
                     .should()

@@ -1,0 +1,47 @@
+package io.neurocache.predict.warm;
+
+/** The cache as seen by the {@link Warmer}. No method may block or call the warmer. */
+public interface WarmedCache {
+    /** The state of an object. */
+    enum State {
+        /** Stored, and may be served. */
+        FRESH,
+        /** Stored, but must be validated. */
+        STALE,
+        /** Evicted, purged, or stored for another configuration. */
+        ABSENT,
+        /** Not to be fetched now: its route forbids it, its origin fails, or the node is busy. */
+        FORBIDDEN
+    }
+
+    /** Why an object is fetched. */
+    enum Reason {
+        /** It is about to expire. */
+        EXPIRY,
+        /** A page that needs it was requested. */
+        PAGE,
+        /** It was purged, or its route has changed. */
+        PURGE
+    }
+
+    /** Returns the hash under which an object's history is kept. */
+    long hash(String key);
+
+    State state(String key);
+
+    /**
+     * Starts to validate or fetch an object. Exactly one call of {@link Warmer#fetched} must
+     * follow, also if that fails.
+     *
+     * @param worth the visits that are expected during its next lifetime
+     */
+    void fetch(String key, Reason reason, double worth);
+
+    /**
+     * Notifies a cache that delivers events in batches: from some time on, a request for a page
+     * starts fetches, and should be delivered at once.
+     *
+     * @param from infinite for never
+     */
+    default void watch(String page, double from) {}
+}

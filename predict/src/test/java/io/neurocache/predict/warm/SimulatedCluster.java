@@ -1,0 +1,188 @@
+package io.neurocache.predict.warm;
+
+import io.neurocache.base.Hashes;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.warm.Request.Role;
+import io.neurocache.predict.warm.Response.Source;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.stream.IntStream;
+
+/**
+ * Caches that hold everything, each with a warmer, and one origin, on virtual time. As in the edge,
+ * a visitor's miss goes to the origin, and a refresh goes through the node that owns the key.
+ */
+final class SimulatedCluster {
+    final List<Node> nodes;
+
+    /** The keys that warmers have fetched, in order. */
+    final List<String> fetched = new ArrayList<>();
+
+    double now;
+    long originRequests;
+    long waits;
+    double latency;
+    boolean isOriginDown;
+
+    private final double lifetime;
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(
+                    Comparator.comparingDouble(Task::time).thenComparingLong(Task::number));
+    private long lastTask;
+
+    private record Task(double time, long number, Runnable action) {}
+
+    SimulatedCluster(int size, double lifetime, double budget) {
+        this.lifetime = lifetime;
+        nodes = IntStream.range(0, size).mapToObj(_ -> new Node(budget)).toList();
+    }
+
+    Warmer warmer() {
+        return nodes.getFirst().warmer;
+    }
+
+    OriginStats stats() {
+        return OriginStats.sum(
+                nodes.stream().flatMap(node -> node.warmer.stats().stream()).toList());
+    }
+
+    /** Requests a key from the client's node. Returns whether the client has to wait. */
+    boolean get(String key, long client) {
+        return get(new Request(key, "origin", client, Role.guess(key, true), false));
+    }
+
+    boolean get(Request request) {
+        boolean isMiss = nodes.get((int) (request.client() % nodes.size())).get(request);
+        pass(0);
+        return isMiss;
+    }
+
+    /** Lets time pass, and runs the timers and the ends of fetches on the way. */
+    void pass(double seconds) {
+        double end = now + seconds;
+        while (true) {
+            double next = tasks.isEmpty() ? Double.POSITIVE_INFINITY : tasks.element().time;
+            for (Node node : nodes) {
+                next = Math.min(next, node.warmer.nextTimer());
+            }
+            if (next > end) {
+                now = end;
+                return;
+            }
+            now = Math.max(now, next);
+            while (!tasks.isEmpty() && tasks.element().time <= now) {
+                tasks.remove().action.run();
+            }
+            nodes.forEach(node -> node.warmer.advance(now));
+        }
+    }
+
+    private void at(double time, Runnable action) {
+        tasks.add(new Task(time, ++lastTask, action));
+    }
+
+    final class Node implements WarmedCache {
+        final Warmer warmer;
+        final Map<String, Double> expires = new HashMap<>();
+        boolean isForbidden;
+
+        /** When the last response of the origin arrives or arrived. */
+        private final Map<String, Double> arrives = new HashMap<>();
+
+        Node(double budget) {
+            warmer = new Warmer(this, new Histories(100_000), new RateAgent(), budget);
+        }
+
+        private boolean get(Request request) {
+            String key = request.key();
+            warmer.requested(request, now);
+            if (fresh(key) > 0) {
+                warmer.served(request, new Response(Source.CACHE, fresh(key), lifetime, 0), now);
+                return false;
+            }
+            waits++;
+            double start = now;
+            at(
+                    fill(key),
+                    () -> {
+                        if (!isOriginDown) {
+                            warmer.served(request, response(Source.ORIGIN, key, start), now);
+                        }
+                    });
+            return true;
+        }
+
+        private double fresh(String key) {
+            return expires.getOrDefault(key, Double.NEGATIVE_INFINITY) - now;
+        }
+
+        private Response response(Source source, String key, double start) {
+            return new Response(source, fresh(key), lifetime, now - start);
+        }
+
+        private boolean isFilling(String key) {
+            return arrives.containsKey(key);
+        }
+
+        /** Starts or joins a request to the origin; returns when it ends. */
+        private double fill(String key) {
+            if (!isFilling(key)) {
+                originRequests++;
+                double until = now + lifetime;
+                arrives.put(key, now + latency);
+                at(
+                        now + latency,
+                        () -> {
+                            arrives.remove(key);
+                            if (!isOriginDown) {
+                                expires.put(key, until);
+                            }
+                        });
+            }
+            return arrives.getOrDefault(key, now);
+        }
+
+        @Override
+        public long hash(String key) {
+            return Hashes.mix(key.hashCode());
+        }
+
+        @Override
+        public State state(String key) {
+            if (isForbidden) {
+                return State.FORBIDDEN;
+            }
+            return fresh(key) > 0
+                    ? State.FRESH
+                    : expires.containsKey(key) ? State.STALE : State.ABSENT;
+        }
+
+        @Override
+        public void fetch(String key, Reason reason, double worth) {
+            fetched.add(key);
+            Node owner = nodes.get(Math.floorMod(hash(key), nodes.size()));
+            Source free = owner.equals(this) ? Source.CACHE : Source.PEER;
+            if (!owner.equals(this)) {
+                at(now, () -> owner.warmer.fetchedByPeer(key));
+            }
+            boolean isYoung = owner.fresh(key) > Math.max(lifetime / 10, Math.min(lifetime / 2, 1));
+            Source source = isYoung || owner.isFilling(key) ? free : Source.ORIGIN;
+            double start = now;
+            at(
+                    isYoung ? now : owner.fill(key),
+                    () -> {
+                        if (isOriginDown) {
+                            warmer.fetched(key, new Response(source, 0, 0, now - start), now);
+                        } else {
+                            expires.put(key, now + owner.fresh(key));
+                            warmer.fetched(key, response(source, key, start), now);
+                        }
+                    });
+        }
+    }
+}

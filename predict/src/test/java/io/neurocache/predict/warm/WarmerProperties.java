@@ -1,0 +1,66 @@
+package io.neurocache.predict.warm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.SplittableRandom;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+
+/** Compares a cluster with one that does not warm, for the same random traffic. */
+class WarmerProperties {
+    private static final double[] LIFETIMES = {1, 10, 600};
+
+    @Property(tries = 12)
+    void oneNodeNeverExceedsTheBudget(
+            @ForAll long seed, @ForAll @IntRange(min = 5, max = 100) int percent) {
+        SplittableRandom random = new SplittableRandom(seed);
+        double lifetime = LIFETIMES[random.nextInt(LIFETIMES.length)];
+        SimulatedCluster warm = new SimulatedCluster(1, lifetime, percent / 100.0);
+        SimulatedCluster cold = new SimulatedCluster(1, lifetime, 0);
+        double pause = 0;
+        for (int i = 0; i < 4_000; i++) {
+            if (i % 200 == 0) {
+                // From bursts to silence.
+                pause = lifetime * Math.pow(10, random.nextDouble(-4, 0));
+            }
+            request(random, pause, warm, cold);
+            assertTrue(
+                    (double) warm.originRequests
+                            <= cold.originRequests * (1 + percent / 100.0) + 1e-6);
+        }
+        assertEquals(warm.originRequests, warm.stats().with().originRequests());
+        assertEquals(cold.originRequests, warm.stats().without().originRequests());
+        assertEquals(warm.waits, warm.stats().with().waits());
+        assertEquals(cold.waits, warm.stats().without().waits());
+    }
+
+    @Property(tries = 6)
+    void clusterKeepsTheBudgetWithinATenth(
+            @ForAll long seed, @ForAll @IntRange(min = 1, max = 3) int nodes) {
+        SplittableRandom random = new SplittableRandom(seed);
+        double lifetime = LIFETIMES[random.nextInt(LIFETIMES.length)];
+        SimulatedCluster warm = new SimulatedCluster(nodes, lifetime, .25);
+        SimulatedCluster cold = new SimulatedCluster(nodes, lifetime, 0);
+        warm.latency = lifetime / 100;
+        cold.latency = lifetime / 100;
+        for (int i = 0; i < 20_000; i++) {
+            request(random, lifetime / 50, warm, cold);
+        }
+        assertEquals(.25, (double) warm.originRequests / cold.originRequests - 1, .025);
+        assertTrue(warm.waits < cold.waits * 9 / 10);
+    }
+
+    private static void request(
+            SplittableRandom random, double meanPause, SimulatedCluster... clusters) {
+        double pause = random.nextExponential() * meanPause;
+        int rank = (int) Math.pow(1_000, random.nextDouble());
+        String key = "/" + rank + (rank % 2 == 0 ? ".css" : "");
+        int client = random.nextInt(300);
+        for (SimulatedCluster cluster : clusters) {
+            cluster.pass(pause);
+            cluster.get(key, client);
+        }
+    }
+}

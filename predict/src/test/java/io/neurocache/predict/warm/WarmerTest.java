@@ -1,0 +1,268 @@
+package io.neurocache.predict.warm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.predict.warm.Forecast.Decision;
+import io.neurocache.predict.warm.Request.Role;
+import io.neurocache.predict.warm.Response.Source;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WarmerTest {
+    private static final double LIFETIME = 600;
+
+    private SimulatedCluster site = new SimulatedCluster(1, LIFETIME, .25);
+    private long lastClient = 100;
+
+    /** Earns budget by misses that are never refreshed. */
+    private void earn(int misses) {
+        for (int i = 0; i < misses; i++) {
+            site.get("/once-" + ++lastClient, lastClient);
+        }
+        site.pass(site.latency);
+    }
+
+    /** Requests a key from new clients; returns how many waited. */
+    private int visit(String key, int times, double pause) {
+        int waits = 0;
+        for (int i = 0; i < times; i++) {
+            waits += site.get(key, ++lastClient) ? 1 : 0;
+            site.pass(pause);
+        }
+        return waits;
+    }
+
+    private void view(long client, String... keys) {
+        for (String key : keys) {
+            site.get(key, client);
+        }
+    }
+
+    private Forecast forecast(String key) {
+        return Objects.requireNonNull(site.warmer().forecast(key, site.now));
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {1, 2, 10, 600, 86_400})
+    void visitorsOfAPopularObjectStopWaiting(double lifetime) {
+        site = new SimulatedCluster(1, lifetime, .25);
+        site.latency = .1;
+        visit("/", 200, lifetime / 10);
+        assertTrue(visit("/", 200, lifetime / 10) <= (lifetime < 3 ? 20 : 0));
+        assertTrue(site.stats().extraShare() <= .25);
+    }
+
+    @Test
+    void reportsTheWaitsThatItSaved() {
+        site.latency = .2;
+        earn(40);
+        visit("/", 100, 61);
+        OriginStats stats = site.stats();
+        assertEquals(41, stats.with().waits());
+        assertEquals(50, stats.without().waits());
+        assertEquals(9 * .2, stats.without().waitedSeconds() - stats.with().waitedSeconds(), 1e-6);
+        assertEquals(10, stats.refreshes());
+        assertEquals(10, stats.usedFetches());
+        assertEquals(Decision.REFRESH, forecast("/").decision());
+    }
+
+    @Test
+    void oneClientCannotMakeItFetch() {
+        earn(400);
+        for (int i = 0; i < 100; i++) {
+            view(7, "/mine", "/mine.css");
+            site.pass(60);
+        }
+        assertEquals(List.of(), site.fetched);
+        assertEquals(Decision.ONE_CLIENT, forecast("/mine").decision());
+    }
+
+    @Test
+    void refreshesEndWhenVisitorsLeave() {
+        earn(2_000);
+        visit("/", 1_000, 10);
+        site.pass(30 * 86_400);
+        assertEquals(Double.POSITIVE_INFINITY, site.warmer().nextTimer());
+        assertTrue(site.fetched.size() > 17 && site.fetched.size() <= 17 + 100);
+    }
+
+    @Test
+    void collapsedRequestsEarnNothing() {
+        site.latency = 1;
+        visit("/", 1_000, 0);
+        site.pass(86_400);
+        assertEquals(1, site.stats().without().originRequests());
+        assertEquals(List.of(), site.fetched);
+    }
+
+    @Test
+    void budgetOfZeroFetchesNothing() {
+        earn(400);
+        site.warmer().setBudget(0);
+        visit("/", 100, 60);
+        assertEquals(List.of(), site.fetched);
+        assertEquals(Decision.OFF, forecast("/").decision());
+    }
+
+    @Test
+    void originsHaveTheirOwnBudgets() {
+        earn(400);
+        for (int i = 0; i < 20; i++) {
+            site.get(new Request("/", "other", ++lastClient, Role.PAGE, false));
+            site.pass(60);
+        }
+        assertEquals(List.of(), site.fetched);
+        assertEquals(
+                List.of("origin", "other"),
+                site.warmer().stats().stream().map(OriginStats::origin).toList());
+    }
+
+    @Test
+    void slowObjectIsWorthMore() {
+        site.latency = .1;
+        earn(100);
+        visit("/fast", 1, 1);
+        site.latency = 2;
+        visit("/slow", 1, 3);
+        assertTrue(forecast("/slow").worth() > 2 * forecast("/fast").worth());
+    }
+
+    @Test
+    void failingOriginGetsNothingUntilItServesAVisitor() {
+        earn(400);
+        for (int i = 0; i < 10; i++) {
+            visit("/" + i, 3, 11);
+        }
+        site.isOriginDown = true;
+        site.pass(10 * LIFETIME);
+        assertEquals(3, site.fetched.size());
+
+        site.isOriginDown = false;
+        visit("/9", 1, LIFETIME);
+        assertEquals(4, site.fetched.size());
+        assertEquals("/9", site.fetched.getLast());
+    }
+
+    @Test
+    void forbiddenAndEvictedObjectsAreNotRefreshed() {
+        earn(400);
+        visit("/evicted", 10, 11);
+        site.nodes.getFirst().expires.remove("/evicted");
+        site.pass(LIFETIME);
+        visit("/forbidden", 10, 11);
+        site.nodes.getFirst().isForbidden = true;
+        site.pass(LIFETIME);
+        assertEquals(List.of(), site.fetched);
+    }
+
+    @Test
+    void threeNodesRefreshAnObjectOnce() {
+        site = new SimulatedCluster(3, LIFETIME, .25);
+        site.latency = .1;
+        earn(300);
+        visit("/", 600, 10);
+        long before = site.originRequests;
+        assertEquals(0, visit("/", 600, 10));
+        assertEquals(10.5, (double) (site.originRequests - before), .5);
+    }
+
+    @Test
+    void afterAPurgeTheMostWantedObjectsAreFetchedFirst() {
+        site = new SimulatedCluster(1, 86_400, .25);
+        earn(6);
+        visit("/rare", 2, 11);
+        visit("/popular", 20, 11);
+        visit("/common", 10, 11);
+        site.nodes.getFirst().expires.clear();
+        site.warmer().purgedMany(site.now);
+        site.pass(2);
+        assertEquals(List.of("/popular", "/common"), site.fetched);
+    }
+
+    @Test
+    void purgedKeyIsFetchedAgain() {
+        earn(40);
+        visit("/", 10, 11);
+        site.nodes.getFirst().expires.clear();
+        site.warmer().purged("/", site.now);
+        site.pass(2);
+        assertEquals(0, visit("/", 1, 0));
+        assertEquals(1, site.stats().purgeFetches());
+    }
+
+    @Test
+    void atMostSixteenFetchesRunAtAnOrigin() {
+        earn(400);
+        for (int i = 0; i < 120; i++) {
+            visit("/" + i % 40, 1, .3);
+        }
+        site.latency = 10;
+        site.nodes.getFirst().expires.clear();
+        site.warmer().purgedMany(site.now);
+        site.pass(2);
+        assertEquals(16, site.fetched.size());
+        assertTrue(site.warmer().hasBacklog());
+        site.pass(30);
+        assertEquals(40, site.fetched.size());
+        assertFalse(site.warmer().hasBacklog());
+    }
+
+    @Test
+    void requestForAPageFetchesItsStaleFiles() {
+        view(1, "/page", "/a.css", "/b.png");
+        view(2, "/page", "/a.css", "/b.png");
+        site.pass(86_400);
+        earn(40);
+        site.fetched.clear();
+        site.warmer().requested(new Request("/page", "origin", 3, Role.PAGE, true), site.now);
+        assertEquals(List.of(), site.fetched, "for a crawler");
+        site.warmer().requested(new Request("/page", "origin", 4, Role.PAGE, false), site.now);
+        assertEquals(List.of("/a.css", "/b.png"), site.fetched);
+    }
+
+    @Test
+    void oneClientCannotChangeTheFilesOfAPage() {
+        view(1, "/page", "/a.css");
+        view(2, "/page", "/a.css");
+        view(3, "/other", "/large.png");
+        for (int i = 0; i < 500; i++) {
+            view(7, "/page", "/large.png", "/junk-" + i + ".png");
+            site.pass(11);
+        }
+        for (int i = 0; i < 500; i++) {
+            view(8, i == 0 ? "/page" : "/flood-" + i + ".png");
+        }
+        assertEquals(List.of("/a.css"), forecast("/page").files());
+    }
+
+    @Test
+    void dropsTheOldestObjectsAtItsLimit() {
+        Response response = new Response(Source.ORIGIN, 60, 60, 0);
+        String path = "/" + "x".repeat(500);
+        for (int i = 0; i < 11_000; i++) {
+            site.warmer().served(new Request(path + i, "o", i, Role.OTHER, false), response, 0);
+        }
+        assertNull(site.warmer().forecast(path + 0, 0));
+        assertNotNull(site.warmer().forecast(path + 10_999, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://a.example/, true, PAGE",
+        "https://a.example/index.html?file=a.css, true, PAGE",
+        "https://a.example/a.CSS?v=1.2, true, FILE",
+        "https://a.example/a.css, false, OTHER",
+        "?, true, PAGE"
+    })
+    void guessesTheRole(String key, boolean hasReferrer, Role role) {
+        assertEquals(role, Role.guess(key, hasReferrer));
+    }
+}
