@@ -24,18 +24,13 @@
       <groupId>com.microsoft.onnxruntime</groupId>
       <artifactId>onnxruntime</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
   </dependencies>
 
   <build>
     <!-- Without a version, so that a build replaces the jar of another version. -->
     <finalName>gpt</finalName>
     <plugins>
-      <!-- The daemon takes the jars of lib/gpt if bin/add-part has put ONNX Runtime there. The other one is
-           small models with random weights, for the tests of the daemon. -->
+      <!-- The daemon takes the jars of lib/gpt if bin/add-part has put ONNX Runtime there. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -44,16 +39,6 @@
             <id>default-jar</id>
             <configuration>
               <outputDirectory>${release.folder}/lib/gpt</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-jar</id>
-            <phase>package</phase>
-            <configuration>
-              <includes>
-                <include>io/neurocache/predict/gpt/TestModels*</include>
-                <include>io/neurocache/predict/gpt/ReferenceGpt*</include>
-              </includes>
             </configuration>
           </execution>
         </executions>

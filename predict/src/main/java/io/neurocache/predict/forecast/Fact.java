@@ -60,6 +60,11 @@ public enum Fact {
         return (float) (visit >>> shift() & topLevel()) / topLevel();
     }
 
+    /** Returns this fact of a visit in its own unit. */
+    public double value(long visit) {
+        return min + of(visit) * (max - min);
+    }
+
     /** Returns the bits for a value; one beyond a bound counts as that bound. */
     long pack(double value) {
         long level = Math.round((value - min) / (max - min) * topLevel());

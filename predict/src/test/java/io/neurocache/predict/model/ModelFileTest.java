@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -18,15 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ModelFileTest {
-    private static final int HEADER = 32;
+    private static final int HEADER = 20;
     private static final int DIGEST = 32;
 
     private static ModelFile model() {
-        return new ModelFile(
-                "{\"näme\":1}",
-                new long[] {1, -2, Long.MAX_VALUE},
-                new float[] {.5f, -1e9f},
-                new byte[] {1, 2, 3, 4, 5});
+        return new ModelFile("{\"näme\":1}", new float[] {.5f, -1e9f});
     }
 
     private static String rejection(byte[] file) {
@@ -48,8 +44,6 @@ class ModelFileTest {
         model().write(file);
         ModelFile read = ModelFile.read(file);
         assertEquals(model().metadata(), read.metadata());
-        assertArrayEquals(model().goldenInput(), read.goldenInput());
-        assertArrayEquals(model().goldenOutput(), read.goldenOutput());
         assertArrayEquals(model().weights(), read.weights());
         assertFalse(Files.exists(folder.resolve("a.model.tmp")), "renamed");
     }
@@ -85,12 +79,12 @@ class ModelFileTest {
 
     @Test
     void invalidLengthsAreRejectedBeforeAnyAllocation() throws NoSuchAlgorithmException {
-        for (int at = 16; at < HEADER; at += Integer.BYTES) {
+        for (int at = 12; at < HEADER; at += Integer.BYTES) {
             for (int length : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 30}) {
                 byte[] file = model().toByteArray();
                 ByteBuffer.wrap(file).putInt(at, length);
                 String message = rejection(signed(file));
-                assertTrue(message.contains("invalid length"), message);
+                assertTrue(message.contains(length < 0 ? "negative" : "expected"), message);
             }
             byte[] file = model().toByteArray();
             ByteBuffer.wrap(file).putInt(at, ByteBuffer.wrap(file).getInt(at) + 1);
@@ -101,32 +95,20 @@ class ModelFileTest {
     @Test
     void filesWithAValidChecksumAreCheckedToo() throws NoSuchAlgorithmException {
         byte[] version = model().toByteArray();
-        ByteBuffer.wrap(version).putInt(8, 3);
-        assertTrue(rejection(signed(version)).contains("version 3"));
-        byte[] kind = model().toByteArray();
-        ByteBuffer.wrap(kind).putInt(12, 77);
-        assertTrue(rejection(signed(kind)).contains("kind 77"));
+        ByteBuffer.wrap(version).putInt(8, 2);
+        assertTrue(rejection(signed(version)).contains("version 2"));
         byte[] text = model().toByteArray();
         text[HEADER] = (byte) 0xFF;
         assertTrue(rejection(signed(text)).contains("UTF-8"));
-        byte[] file = model().toByteArray();
-        int metadataBytes = model().metadata().getBytes(StandardCharsets.UTF_8).length;
-        ByteBuffer.wrap(file).putFloat(HEADER + metadataBytes + 3 * Long.BYTES, Float.NaN);
-        assertTrue(rejection(signed(file)).contains("finite"));
     }
 
     @Test
-    void theGoldenOutputAndTheWeightsAreRequired() {
-        byte[] some = {1};
-        float[] nan = {Float.NaN};
-        float[] good = {1};
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> new ModelFile("", new long[0], new float[0], some));
-        assertThrows(
-                IllegalArgumentException.class, () -> new ModelFile("", new long[0], nan, some));
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> new ModelFile("", new long[0], good, new byte[0]));
+    void aHugeFileIsRejectedWithoutReadingAllOfIt(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("a.model");
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(3L << 30);
+        }
+        ModelException e = assertThrows(ModelException.class, () -> ModelFile.read(file));
+        assertEquals("invalid model file: larger than 1048576 bytes", e.getMessage());
     }
 }

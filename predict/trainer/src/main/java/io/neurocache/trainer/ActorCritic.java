@@ -1,157 +1,200 @@
 package io.neurocache.trainer;
 
-import ai.djl.engine.Engine;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
-import ai.djl.ndarray.types.Shape;
-import ai.djl.training.GradientCollector;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.SplittableRandom;
+import ai.djl.nn.Activation;
+import ai.djl.training.optimizer.Optimizer;
+import ai.djl.training.tracker.Tracker;
+import io.neurocache.predict.gpt.Observation;
+import io.neurocache.predict.gpt.Weights;
+import io.neurocache.predict.gpt.Weights.Parameter;
+import io.neurocache.trainer.Episode.World;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.DoubleConsumer;
+import java.util.function.ToDoubleFunction;
+import java.util.random.RandomGenerator;
 
 /**
- * A network that chooses an action in each of a fixed number of states, and estimates what follows.
- * Trained with the clipped objective of Schulman and others, "Proximal Policy Optimization
- * Algorithms", 2017. Confined to one thread.
+ * Trains the agent with the clipped objective of Schulman and others, "Proximal Policy Optimization
+ * Algorithms", 2017, and the advantages of their "High-Dimensional Continuous Control Using
+ * Generalized Advantage Estimation", 2016.
+ *
+ * <p>The actor does not see the price. It names the highest one that it would pay, and the policy
+ * pays with a probability that rises with the ratio of the two. So one actor serves every budget
+ * and every size of cache. The critic sees that ratio too.
  */
 final class ActorCritic {
-    private static final int HIDDEN = 32;
+    private static final int EPISODES_PER_ROUND = 4_096;
+    private static final int MAX_EPISODE_STEPS = 24;
+    private static final int EPOCHS = 2;
+    private static final int MINIBATCHES = 8;
+    private static final float LEARNING_RATE = 3e-3f;
     private static final float CLIP = .2f;
-    private static final float VALUE_WEIGHT = .5f;
-    private static final float ENTROPY_WEIGHT = .003f;
+    private static final double DISCOUNT = .97;
 
-    /** Before it has learned anything, it prefers the first action by this much. */
-    private static final float CAUTION = 1.5f;
+    /** The log-odds of paying for each factor of e between worth and price. */
+    private static final float SHARPNESS = 3;
 
-    private static final String INPUT = "input";
-    private static final String ACTOR = "actor";
-    private static final String CRITIC = "critic";
-    private static final String BIAS = ".bias";
+    private static final List<Parameter> CRITIC =
+            Weights.perceptron("critic", Observation.SIZE + 1);
 
-    private final Engine engine;
-    private final float[][] states;
-    private final int actions;
-    private final Map<String, float[]> weights = new LinkedHashMap<>();
-    private final Map<String, Shape> shapes = new HashMap<>();
-    private final Adam adam;
+    private final Network actor;
+    private final Network critic;
+    private final RandomGenerator random;
 
-    /**
-     * What the network says about each state.
-     *
-     * @param logits by state and action, the logarithm of its probability
-     * @param values by state, the discounted sum of rewards to expect
-     */
-    @SuppressWarnings("ArrayRecordComponent") // Created once and not changed.
-    record Output(float[] logits, float[] values) {}
+    /** One choice of the agent. */
+    private static final class Step {
+        final float[] inputs;
 
-    /**
-     * Creates a network.
-     *
-     * @param states the inputs of each state
-     */
-    ActorCritic(Engine engine, float[][] states, int actions, SplittableRandom random) {
-        this.engine = engine;
-        this.states = states;
-        this.actions = actions;
-        layer(INPUT, states[0].length, HIDDEN, 1, random);
-        layer(ACTOR, HIDDEN, actions, .01, random);
-        layer(CRITIC, HIDDEN, 1, .01, random);
-        parameter(ACTOR + BIAS)[0] = CAUTION;
-        this.adam = new Adam(weights, Set.of());
-    }
+        /** The logarithm of the first estimate over the price. */
+        final float margin;
 
-    private void layer(String name, int from, int to, double scale, SplittableRandom random) {
-        float[] matrix = new float[from * to];
-        for (int i = 0; i < matrix.length; i++) {
-            matrix[i] = (float) (random.nextGaussian() * scale / Math.sqrt(from));
-        }
-        weights.put(name, matrix);
-        shapes.put(name, new Shape(from, to));
-        weights.put(name + BIAS, new float[to]);
-        shapes.put(name + BIAS, new Shape(to));
-    }
+        boolean isAccepted;
+        double probability;
+        double value;
+        double reward;
+        double advantage;
 
-    private float[] parameter(String name) {
-        return Objects.requireNonNull(weights.get(name), name);
-    }
-
-    /** Evaluates all states. */
-    Output evaluate() {
-        try (NDManager manager = engine.newBaseManager()) {
-            Network network = new Network(manager);
-            return new Output(network.logits.toFloatArray(), network.values.toFloatArray());
+        Step(Episode episode) {
+            Observation observation = episode.observe();
+            inputs = observation.inputs();
+            margin = (float) (observation.logWorth() - Math.log(episode.price));
         }
     }
 
+    /** An episode and its steps so far. */
+    private record Trajectory(Episode episode, List<Step> steps) {}
+
+    ActorCritic(NDManager manager, float[] actorWeights, RandomGenerator random) {
+        this.actor = new Network(manager, Weights.ACTOR, actorWeights);
+        this.critic = new Network(manager, CRITIC, Network.initialWeights(CRITIC, random));
+        this.random = random;
+    }
+
     /**
-     * Takes a step towards actions that were better than expected.
+     * Trains on equal shares of all logs, and returns the actor's weights.
      *
-     * @param rate the learning rate
-     * @return false if the gradients were not finite, which changes nothing
+     * @param progress receives the share that is done
      */
-    boolean learn(Experience batch, double rate) {
-        Map<String, float[]> gradients = new HashMap<>();
-        try (NDManager manager = engine.newBaseManager()) {
-            Network network = new Network(manager);
-            network.parameters.values().forEach(each -> each.setRequiresGradient(true));
-            try (GradientCollector collector = engine.newGradientCollector()) {
-                network.compute();
-                collector.backward(network.loss(batch));
+    float[] train(List<World> worlds, int rounds, DoubleConsumer progress) {
+        int updates = rounds * EPOCHS * MINIBATCHES;
+        Tracker decay = update -> LEARNING_RATE * (updates + 1 - update) / updates;
+        Optimizer adam = Optimizer.adam().optLearningRateTracker(decay).optBeta2(.99f).build();
+        for (int round = 1; round <= rounds; round++) {
+            List<Step> steps = play(worlds);
+            int size = steps.size() / MINIBATCHES;
+            for (int epoch = 0; epoch < EPOCHS && size > 0; epoch++) {
+                Collections.shuffle(steps, random);
+                for (int part = 0; part < MINIBATCHES; part++) {
+                    List<Step> batch = steps.subList(part * size, (part + 1) * size);
+                    actor.minimize(adam, manager -> policyLoss(manager, batch));
+                    critic.minimize(adam, manager -> valueLoss(manager, batch));
+                }
             }
-            network.parameters.forEach(
-                    (name, each) -> gradients.put(name, each.getGradient().toFloatArray()));
+            progress.accept((double) round / rounds);
         }
-        return adam.step(gradients, rate);
+        return actor.weights();
     }
 
-    /** The network as PyTorch arrays, for one computation. */
-    private final class Network {
-        private final NDManager manager;
-        private final Map<String, NDArray> parameters = new HashMap<>();
-        private NDArray logits;
-        private NDArray values;
-
-        Network(NDManager manager) {
-            this.manager = manager;
-            weights.forEach((name, numbers) ->
-                    parameters.put(name, manager.create(numbers, shapes.get(name))));
-            compute();
+    /** Plays many episodes side by side, so that the networks run in batches. */
+    private List<Step> play(List<World> worlds) {
+        List<Trajectory> all = new ArrayList<>();
+        for (int i = 0; i < EPISODES_PER_ROUND; i++) {
+            World world = worlds.get(random.nextInt(worlds.size()));
+            Episode episode =
+                    i % 2 == 0
+                            ? new Episode.Refresh(world, random)
+                            : new Episode.Keep(world, random);
+            all.add(new Trajectory(episode, new ArrayList<>()));
         }
-
-        void compute() {
-            NDArray hidden = layer(manager.create(states), INPUT).tanh();
-            logits = layer(hidden, ACTOR).logSoftmax(-1);
-            values = layer(hidden, CRITIC).squeeze(1);
+        List<Trajectory> running = new ArrayList<>(all);
+        for (int step = 0; step < MAX_EPISODE_STEPS; step++) {
+            running.removeIf(trajectory -> trajectory.episode().isOver());
+            if (running.isEmpty()) {
+                break;
+            }
+            advance(running);
         }
-
-        private NDArray layer(NDArray from, String name) {
-            return from.matMul(array(name)).add(array(name + BIAS));
+        List<Step> steps = new ArrayList<>();
+        for (Trajectory trajectory : all) {
+            estimateAdvantages(trajectory);
+            steps.addAll(trajectory.steps());
         }
+        return steps;
+    }
 
-        private NDArray array(String name) {
-            return Objects.requireNonNull(parameters.get(name), name);
+    private void advance(List<Trajectory> running) {
+        List<Step> steps = running.stream().map(each -> new Step(each.episode())).toList();
+        float[] chances = actor.evaluate(manager -> Activation.sigmoid(logOdds(manager, steps)));
+        float[] values = critic.evaluate(manager -> values(manager, steps));
+        for (int i = 0; i < steps.size(); i++) {
+            Step step = steps.get(i);
+            step.isAccepted = random.nextFloat() < chances[i];
+            step.probability = step.isAccepted ? chances[i] : 1 - chances[i];
+            step.value = values[i];
+            if (step.isAccepted) {
+                step.reward = running.get(i).episode().accept();
+            } else {
+                running.get(i).episode().decline();
+            }
+            running.get(i).steps().add(step);
         }
+    }
 
-        NDArray loss(Experience batch) {
-            Shape size = new Shape(batch.size());
-            NDArray chosen = manager.create(batch.choices(actions), size);
-            NDArray advantages = manager.create(batch.advantages(), size);
-            NDArray ratio =
-                    logits.flatten()
-                            .gather(chosen, 0)
-                            .sub(manager.create(batch.logits(), size))
-                            .exp();
-            NDArray gain =
-                    ratio.mul(advantages)
-                            .minimum(ratio.clip(1 - CLIP, 1 + CLIP).mul(advantages))
-                            .mean();
-            NDArray expected = values.gather(manager.create(batch.states(), size), 0);
-            NDArray error = expected.sub(manager.create(batch.returns(), size)).square().mean();
-            NDArray entropy = logits.exp().mul(logits).sum().div(states.length).neg();
-            return error.mul(VALUE_WEIGHT).sub(gain).sub(entropy.mul(ENTROPY_WEIGHT));
+    private static void estimateAdvantages(Trajectory trajectory) {
+        double nextValue = 0;
+        double advantage = 0;
+        for (Step step : trajectory.steps().reversed()) {
+            double surprise = step.reward + DISCOUNT * nextValue - step.value;
+            advantage = surprise + DISCOUNT * trajectory.episode().lambda() * advantage;
+            step.advantage = advantage;
+            nextValue = step.value;
         }
+    }
+
+    private NDArray policyLoss(NDManager manager, List<Step> steps) {
+        NDArray signs = column(manager, steps, step -> step.isAccepted ? 1 : -1);
+        NDArray ratio =
+                Activation.sigmoid(logOdds(manager, steps).mul(signs))
+                        .div(column(manager, steps, step -> step.probability));
+        NDArray advantages = column(manager, steps, step -> step.advantage);
+        NDArray clipped = ratio.clip(1 - CLIP, 1 + CLIP).mul(advantages);
+        return ratio.mul(advantages).minimum(clipped).mean().neg();
+    }
+
+    private NDArray valueLoss(NDManager manager, List<Step> steps) {
+        NDArray returns = column(manager, steps, step -> step.value + step.advantage);
+        return values(manager, steps).sub(returns).square().mean();
+    }
+
+    private NDArray logOdds(NDManager manager, List<Step> steps) {
+        return actor.perceptron(inputs(manager, steps), "actor")
+                .clip(-Observation.MAX_CORRECTION, Observation.MAX_CORRECTION)
+                .add(column(manager, steps, step -> step.margin))
+                .mul(SHARPNESS);
+    }
+
+    private NDArray values(NDManager manager, List<Step> steps) {
+        NDArray margins = column(manager, steps, step -> Math.clamp(step.margin / 2, -3, 3));
+        return critic.perceptron(inputs(manager, steps).concat(margins.expandDims(1), 1), "critic");
+    }
+
+    private static NDArray inputs(NDManager manager, List<Step> steps) {
+        float[] rows = new float[steps.size() * Observation.SIZE];
+        for (int i = 0; i < steps.size(); i++) {
+            System.arraycopy(steps.get(i).inputs, 0, rows, i * Observation.SIZE, Observation.SIZE);
+        }
+        return manager.create(rows).reshape(-1, Observation.SIZE);
+    }
+
+    private static NDArray column(
+            NDManager manager, List<Step> steps, ToDoubleFunction<Step> field) {
+        float[] values = new float[steps.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = (float) field.applyAsDouble(steps.get(i));
+        }
+        return manager.create(values);
     }
 }

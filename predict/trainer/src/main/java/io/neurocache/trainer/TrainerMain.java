@@ -1,163 +1,266 @@
 package io.neurocache.trainer;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.gpt.Weights;
+import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
+import io.neurocache.predict.replay.ProgressLine;
+import io.neurocache.predict.trace.Trace;
+import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.IntConsumer;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Parameters;
 
-/**
- * The program {@code neurod train}: trains a model and writes it to a file.
- *
- * <p>It prints the result as one line of JSON to stdout, and messages to stderr. With {@code
- * --with-parent} it exits when its input ends, because then its parent process has ended. It always
- * exits after twice its training time plus five minutes, which allows for slow loading of PyTorch.
- */
+/** The program {@code neurod train}. */
+@Command(
+        name = "neurod train",
+        customSynopsis = "neurod train ACCESS_LOG... [OPTION...]",
+        usageHelpWidth = 100,
+        sortOptions = false,
+        description = {
+            "",
+            "Trains GPT-2 and the PPO agent on a site's access logs, in any format of neurod"
+                + " replay.",
+            "Writes them only if, on the newest fifth of the logs, their refreshes remove more"
+                + " misses",
+            "than those of the shipped models and of the rule \"rate\".",
+            "",
+            "Example:",
+            "  neurod train /var/log/nginx/access.log* --out site.model",
+            "",
+            "Exit codes: 0 written, 1 failed, 2 invalid usage, 3 not better, so not written.",
+            "",
+        })
 public final class TrainerMain {
-    /** The model was written. */
-    public static final int OK = 0;
+    static final int WRITTEN = 0;
+    static final int FAILED = 1;
+    static final int INVALID_USAGE = 2;
+    static final int NOT_BETTER = 3;
 
-    /** The training failed; stderr has the reason. */
-    public static final int FAILED = 1;
+    private static final double TRAINING_SHARE = .8;
+    private static final double DEFAULT_BUDGET = .25;
 
-    /** The command line is invalid. */
-    public static final int WRONG_USAGE = 2;
+    /** Seeds differ by about this share of the misses. */
+    private static final double MIN_GAIN = .002;
 
-    /** The parent process has ended. */
-    public static final int PARENT_ENDED = 3;
+    private static final int MAX_STEPS = 1_000_000;
 
-    /** The training exceeded its time limit. */
-    public static final int TIMED_OUT = 4;
+    @Parameters(paramLabel = "ACCESS_LOG", description = "Access logs or traces, with times.")
+    List<Path> files = List.of();
 
-    private static final int GRACE_SECONDS = 300;
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "The model file to write. Default: ${DEFAULT-VALUE}.")
+    Path file = Path.of("neurocache.model");
 
-    private TrainerMain() {}
+    @Option(
+            names = "--log-format",
+            paramLabel = "FORMAT",
+            description = "As for neurod replay. Default: detected.")
+    @Nullable String logFormat;
 
-    /** Runs the program. */
-    @SuppressWarnings("SystemExitOutsideMain") // This is the main class.
-    public static void main(String[] args) {
-        IntConsumer end = Runtime.getRuntime()::halt;
-        System.exit(run(List.of(args), System.in, System.out, System.err, end));
+    @Option(
+            names = "--lifetime",
+            paramLabel = "SECONDS",
+            description = "The freshness lifetime in the comparison. Default: ${DEFAULT-VALUE}.")
+    int lifetime = 600;
+
+    @Option(
+            names = "--steps",
+            paramLabel = "N",
+            description = "The length of the training. Default: ${DEFAULT-VALUE}.")
+    int steps = 1_200;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "The random seed. Default: ${DEFAULT-VALUE}.")
+    long seed = 1;
+
+    @Option(
+            names = "--judge",
+            paramLabel = "LOG",
+            description = "Train on all requests, and compare on this log.")
+    @Nullable Path judged;
+
+    @Option(
+            names = "--from-scratch",
+            description = "Neither start from the shipped models nor compare with them.")
+    boolean isFromScratch;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean isHelp;
+
+    private final PrintStream out;
+    private final Consumer<String> progress;
+
+    /** The requests of a log from one on, on which models are compared. */
+    private record Holdout(Requests log, int from) {}
+
+    private TrainerMain(PrintStream out, Consumer<String> progress) {
+        this.out = out;
+        this.progress = progress;
     }
 
-    /**
-     * Runs the program with other streams.
-     *
-     * @param end called on a watcher's thread with an exit code if the process must exit at once
-     */
-    static int run(
-            List<String> args, InputStream in, PrintStream out, PrintStream err, IntConsumer end) {
+    /** Runs the program and exits with its exit code. */
+    public static void main(String[] args) {
+        System.exit(run(List.of(args), System.out, System.err, new ProgressLine(System.err)));
+    }
 
-        CommandLine commandLine = new CommandLine(TrainerUsage.spec());
+    /** Runs the program and returns its exit code. */
+    static int run(List<String> args, PrintStream out, PrintStream err, Consumer<String> progress) {
+        TrainerMain program = new TrainerMain(out, progress);
+        CommandLine line = new CommandLine(program).setExpandAtFiles(false);
         try {
-            ParseResult parsed = commandLine.parseArgs(args.toArray(String[]::new));
-            if (parsed.isUsageHelpRequested()) {
-                commandLine.usage(out);
-                return OK;
+            if (line.parseArgs(args.toArray(String[]::new)).isUsageHelpRequested()) {
+                line.usage(out);
+                return WRITTEN;
             }
-            if (parsed.hasMatchedOption(TrainerUsage.WITH_PARENT)) {
-                watch("parent", () -> end.accept(awaitEnd(in)));
-            }
-
-            TrainerUsage.Request request = TrainerUsage.request(parsed);
-            watch("time", () -> end.accept(awaitTimeout(request.options().time(), err)));
-            return learn(request, out, err);
+            program.checkOptions();
+            return program.train();
         } catch (ParameterException | IllegalArgumentException e) {
             err.println("error: " + e.getMessage());
             err.println("hint: neurod train --help lists the options");
-            return WRONG_USAGE;
-        } catch (NoSuchFileException e) {
-            err.println("train: no such file: " + e.getMessage());
-            return FAILED;
-        } catch (IOException e) {
-            err.println("train: " + e.getMessage());
+            return INVALID_USAGE;
+        } catch (IOException | UncheckedIOException e) {
+            progress.accept("");
+            String problem =
+                    switch (e) {
+                        case NoSuchFileException _ -> " does not exist";
+                        case AccessDeniedException _ -> " is not accessible to this user";
+                        default -> "";
+                    };
+            err.println("train: " + e.getMessage() + problem);
             return FAILED;
         }
     }
 
-    private static void watch(String name, Runnable watcher) {
-        Thread.ofPlatform().name("watch-" + name).daemon().start(watcher);
+    private void checkOptions() {
+        require(!files.isEmpty(), "name at least one access log");
+        require(lifetime > 0, "--lifetime must be at least 1, not " + lifetime);
+        require(
+                steps > 0 && steps <= MAX_STEPS,
+                "--steps must be from 1 to " + MAX_STEPS + ", not " + steps);
+        Path directory = file.toAbsolutePath().getParent();
+        require(
+                directory != null && Files.isWritable(directory) && !Files.isDirectory(file),
+                "--out must be a file in a writable directory, not " + file);
     }
 
-    /** Reads the input until it ends or fails, which both mean that the parent has ended. */
-    private static int awaitEnd(InputStream in) {
-        byte[] ignored = new byte[256];
-        try {
-            int read = 0;
-            while (read >= 0) {
-                read = in.read(ignored);
+    private static void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    private int train() throws IOException {
+        List<Requests> logs = new ArrayList<>();
+        List<Holdout> holdouts = new ArrayList<>();
+        for (Requests log : read(files)) {
+            int count = judged == null ? (int) (log.size() * TRAINING_SHARE) : log.size();
+            logs.add(log.head(count));
+            if (count < log.size()) {
+                holdouts.add(new Holdout(log, count));
             }
-            return PARENT_ENDED;
-        } catch (IOException e) {
-            return PARENT_ENDED;
+        }
+        if (judged != null) {
+            holdouts.add(new Holdout(read(List.of(judged)).getFirst(), 0));
+        }
+        Training training = new Training(seed, progress);
+        Weights start =
+                isFromScratch
+                        ? training.initialWeights()
+                        : Weights.of(OnnxAgent.shippedFile().weights());
+        Weights trained = training.run(start, logs, steps);
+        if (!isBetter(trained, start, holdouts)) {
+            out.println("The trained models are not better, so " + file + " was not written.");
+            return NOT_BETTER;
+        }
+        String metadata =
+                String.format(
+                        Locale.ROOT,
+                        "{\"requests\":%d,\"steps\":%d,\"seed\":%d,\"from_scratch\":%b}",
+                        logs.stream().mapToLong(Requests::size).sum(),
+                        steps,
+                        seed,
+                        isFromScratch);
+        new ModelFile(metadata, trained.all()).write(file);
+        out.println("Wrote " + file + ". To use it: neuroctl predict activate " + file);
+        return WRITTEN;
+    }
+
+    private List<Requests> read(List<Path> paths) throws IOException {
+        List<Requests> logs = new ArrayList<>();
+        for (Trace trace : TraceReader.readAll(paths, logFormat, progress)) {
+            logs.add(Requests.of(trace));
+        }
+        return logs;
+    }
+
+    private boolean isBetter(Weights trained, Weights start, List<Holdout> holdouts)
+            throws ModelException {
+        progress.accept("");
+        out.printf(
+                Locale.ROOT, "Misses removed by refreshing, with a lifetime of %d s:%n", lifetime);
+        out.printf("  %-28s %6s %6s %6s%n", "extra origin requests", "10%", "25%", "100%");
+        double toBeat = report("rate", new RateAgent(), holdouts);
+        if (!isFromScratch) {
+            toBeat = Math.max(toBeat, report("shipped GPT-2 and PPO", start, holdouts));
+        }
+        // An actor whose output is 0 leaves the first estimate as it is.
+        float[] noActor = new float[Weights.size(Weights.ACTOR)];
+        report("trained GPT-2, a threshold", Weights.of(trained.gpt(), noActor), holdouts);
+        return report("trained GPT-2 and PPO", trained, holdouts) >= toBeat + MIN_GAIN;
+    }
+
+    private double report(String name, Weights weights, List<Holdout> holdouts)
+            throws ModelException {
+        try (OnnxAgent agent = OnnxAgent.load(new ModelFile("", weights.all()))) {
+            return report(name, agent, holdouts);
         }
     }
 
-    private static int awaitTimeout(Duration time, PrintStream err) {
-        Duration limit = time.multipliedBy(2).plusSeconds(GRACE_SECONDS);
-        try {
-            Thread.sleep(limit);
-            err.println("train: timed out after " + limit.toSeconds() + " s; do not use the model");
-            return TIMED_OUT;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return TIMED_OUT;
-        }
+    /** Prints the means over the logs, and returns that for the default budget. */
+    private double report(String name, Agent agent, List<Holdout> holdouts) {
+        progress.accept("replaying with " + name);
+        List<Frontier> frontiers =
+                holdouts.stream()
+                        .map(holdout ->
+                                new Frontier(agent, holdout.log(), holdout.from(), lifetime))
+                        .toList();
+        progress.accept("");
+        double removed = mean(frontiers, DEFAULT_BUDGET);
+        out.printf(
+                Locale.ROOT,
+                "  %-28s %6.3f %6.3f %6.3f%n",
+                name,
+                mean(frontiers, .1),
+                removed,
+                mean(frontiers, 1));
+        return removed;
     }
 
-    private static int learn(TrainerUsage.Request request, PrintStream out, PrintStream err)
-            throws IOException {
-        Corpus corpus = new Corpus(request.maxRequests());
-        request.sequences().read(corpus);
-        err.printf(
-                "train: %d requests for %d keys in %d sessions%n",
-                corpus.requests(), corpus.keys(), corpus.sessions().size());
-
-        TrainingResult result =
-                new GptTrainer(corpus, request.options(), from(request))
-                        .train(text -> err.println("train: " + text));
-        result.model().write(request.out());
-
-        report(result, request.out(), out);
-        return OK;
-    }
-
-    private static Optional<ModelFile> from(TrainerUsage.Request request) throws IOException {
-        return request.from().isPresent()
-                ? Optional.of(ModelFile.read(request.from().get()))
-                : Optional.empty();
-    }
-
-    private static void report(TrainingResult result, Path file, PrintStream out)
-            throws IOException {
-        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
-            json.writeStartObject();
-            json.writeStringField("model", file.toString());
-            json.writeNumberField("parameters", result.parameters());
-            json.writeNumberField("steps", result.steps());
-            json.writeNumberField("rejected", result.rejected());
-            json.writeNumberField("seconds", result.seconds());
-            json.writeNumberField("loss", result.loss());
-            json.writeNumberField("holdout_loss", result.holdoutLoss());
-            json.writeNumberField("holdout_top1", result.holdoutTop1());
-            json.writeStringField("precision", result.choice().precision().text());
-            json.writeNumberField("float32_probability", result.choice().exact());
-            json.writeNumberField("int8_probability", result.choice().small());
-
-            json.writeEndObject();
-        }
-        out.println();
-        out.flush();
+    private static double mean(List<Frontier> frontiers, double budget) {
+        return frontiers.stream().mapToDouble(each -> each.removed(budget)).average().orElseThrow();
     }
 }

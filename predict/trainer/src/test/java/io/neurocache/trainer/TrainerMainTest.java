@@ -1,129 +1,110 @@
 package io.neurocache.trainer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.neurocache.predict.gpt.GptModel;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.forecast.History;
+import io.neurocache.predict.gpt.OnnxAgent;
 import io.neurocache.predict.model.ModelFile;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TrainerMainTest {
-    @TempDir Path folder = Path.of("");
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final List<String> progress = new ArrayList<>();
+    private final Path log;
+    private final Path model;
 
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final BlockingQueue<Integer> ended = new LinkedBlockingQueue<>();
+    TrainerMainTest(@TempDir Path folder) {
+        log = folder.resolve("site.csv");
+        model = folder.resolve("site.model");
+    }
 
     private int run(String... args) {
-        return TrainerMain.run(
-                List.of(args),
-                new ByteArrayInputStream(new byte[0]),
-                new PrintStream(out, true, UTF_8),
-                new PrintStream(err, true, UTF_8),
-                ended::add);
+        PrintStream stream = new PrintStream(output, true, UTF_8);
+        return TrainerMain.run(List.of(args), stream, stream, progress::add);
     }
 
-    private Path trace(int requests) throws IOException {
-        StringBuilder csv = new StringBuilder("time,client,key,size\n");
-        for (int i = 0; i < requests; i++) {
-            csv.append(i).append(',').append(i / 6 % 40).append(",/k").append(i % 6).append(",1\n");
-        }
-        return Files.writeString(folder.resolve("trace.csv"), csv);
+    private void assertExit(int expected, String text, int actual) {
+        assertEquals(expected, actual, output.toString(UTF_8));
+        assertTrue(output.toString(UTF_8).contains(text), output.toString(UTF_8));
+        output.reset();
     }
 
     @Test
-    void aModelIsWrittenAndTheResultIsOneLine() throws IOException {
+    void trainingLearnsTheRhythmOfASite() throws IOException {
         assumeTrue(Torch.isAvailable(), Torch.absence());
-        Path model = folder.resolve("next.model");
-        int code =
-                run(
-                        "--trace",
-                        trace(1_200).toString(),
-                        "--out",
-                        model.toString(),
-                        "--steps",
-                        "20",
-                        "--dim",
-                        "16",
-                        "--heads",
-                        "2",
-                        "--layers",
-                        "1");
-        assertEquals(TrainerMain.OK, code, err.toString(UTF_8));
-        assertEquals(1, out.toString(UTF_8).lines().count());
-        assertTrue(
-                out.toString(UTF_8).contains("\"steps\":20,\"rejected\":0"), out.toString(UTF_8));
-        try (GptModel loaded = GptModel.load(ModelFile.read(model))) {
-            assertEquals(6, loaded.shape().slots());
+        Files.writeString(log, Logs.polled());
+
+        int exit = run(log.toString(), "--out", model.toString(), "--steps", "60");
+
+        assertExit(TrainerMain.WRITTEN, "neuroctl predict activate " + model, exit);
+        assertTrue(progress.contains("training GPT-2 [###############               ]  50%"));
+        assertTrue(progress.contains("training PPO   [##############################] 100%"));
+        History feed = new Histories(1).of(1);
+        for (int poll = 0; poll <= 30; poll++) {
+            feed.request(poll * Logs.POLL_SECONDS, 1, false);
         }
-        assertTrue(ended.isEmpty(), "the process was not ended");
+        double last = 30 * Logs.POLL_SECONDS;
+        try (OnnxAgent agent = OnnxAgent.load(ModelFile.read(model))) {
+            double early = agent.chance(feed, last + 600, 600);
+            double due = agent.chance(feed, last + 2_100, 600);
+            assertTrue(early < .1 && due > .7, early + " early, " + due + " when due");
+        }
     }
 
     @Test
-    void withParentItExitsWhenItsInputEnds() throws Exception {
-        int code =
-                run(
-                        "--trace",
-                        folder.resolve("none.csv").toString(),
-                        "--out",
-                        folder.resolve("x").toString(),
-                        "--with-parent");
-        assertEquals(TrainerMain.FAILED, code);
-        assertEquals(TrainerMain.PARENT_ENDED, ended.poll(30, TimeUnit.SECONDS));
-    }
-
-    @Test
-    void missingFilesAndTooLittleDataAreReported() throws IOException {
-        Path model = folder.resolve("next.model");
-        String missing = folder.resolve("none.csv").toString();
-        assertEquals(TrainerMain.FAILED, run("--trace", missing, "--out", model.toString()));
-        assertTrue(err.toString(UTF_8).contains("none.csv"), err.toString(UTF_8));
+    void modelsThatAreNotBetterAreNotWritten() throws IOException {
         assumeTrue(Torch.isAvailable(), Torch.absence());
-        String tiny = trace(1).toString();
-        assertEquals(TrainerMain.FAILED, run("--trace", tiny, "--out", model.toString()));
-        assertEquals("", out.toString(UTF_8));
-        assertFalse(Files.exists(model), "no model is written");
+        Files.writeString(log, Logs.random());
+        Files.writeString(model, "earlier");
+
+        int exit = run(log.toString(), "--out", model.toString(), "--steps", "1", "--from-scratch");
+
+        assertExit(TrainerMain.NOT_BETTER, "was not written", exit);
+        assertEquals("earlier", Files.readString(model));
     }
 
     @Test
-    void invalidUsageIsReported() {
-        String[][] wrong = {
-            {},
-            {"--trace", "a"},
-            {"--out", "b"},
-            {"--trace", "a", "--record", "c", "--out", "b"},
-            {"--trace", "a", "--out", "b", "--steps", "many"},
-            {"--trace", "a", "--out", "b", "--steps", "0"},
-            {"--trace", "a", "--out", "b", "--dropout", "1"},
-            {"--trace", "a", "--out", "b", "--until", "2"},
-            {"--trace", "a", "--out", "b", "--nonsense"}
-        };
-        for (String[] args : wrong) {
-            err.reset();
-            assertEquals(TrainerMain.WRONG_USAGE, run(args), String.join(" ", args));
-            assertTrue(err.toString(UTF_8).startsWith("error: "), err.toString(UTF_8));
-        }
-        assertEquals("", out.toString(UTF_8));
+    void aSeedAlwaysGivesTheSameWeights() throws IOException {
+        assumeTrue(Torch.isAvailable(), Torch.absence());
+        List<Requests> logs = List.of(Logs.requests(Logs.random()));
+        Training first = new Training(7, progress::add);
+        Training second = new Training(7, progress::add);
+
+        assertArrayEquals(
+                first.run(first.initialWeights(), logs, 2).all(),
+                second.run(second.initialWeights(), logs, 2).all());
     }
 
     @Test
-    void helpIsPrintedToStdout() {
-        assertEquals(TrainerMain.OK, run("--help"));
-        assertTrue(out.toString(UTF_8).contains("neurod train --trace FILE..."));
-        assertEquals("", err.toString(UTF_8));
+    void aLogThatCannotTeachAnythingIsRejected() throws IOException {
+        String[] args = {log.toString(), "--out", model.toString()};
+        assertExit(TrainerMain.FAILED, "does not exist", run(args));
+        Files.writeString(log, "time,key\n1700000000,/a\n");
+        assertExit(TrainerMain.FAILED, "at least 1000 are needed", run(args));
+        Files.writeString(log, "time,key\n" + ",/a\n".repeat(1_000));
+        assertExit(TrainerMain.FAILED, "has no times", run(args));
+    }
+
+    @Test
+    void invalidOptionsAreRejected() {
+        assertExit(TrainerMain.INVALID_USAGE, "at least one access log", run());
+        assertExit(TrainerMain.INVALID_USAGE, "--steps must be", run("a", "--steps", "0"));
+        assertExit(TrainerMain.INVALID_USAGE, "--lifetime must be", run("a", "--lifetime", "0"));
+        assertExit(TrainerMain.INVALID_USAGE, "--out must be", run("a", "--out", log + "/a/b"));
+        assertExit(TrainerMain.INVALID_USAGE, "--unknown", run("a", "--unknown"));
+        assertExit(0, "Exit codes", run("--help"));
     }
 }

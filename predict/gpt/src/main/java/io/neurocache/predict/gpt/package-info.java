@@ -1,11 +1,16 @@
 /**
- * A small GPT-2 that predicts a client's next key, run by ONNX Runtime in the background.
+ * Runs the two models on ONNX Runtime. A GPT-2 reads the gaps between an object's visits and
+ * forecasts the next one. An actor, trained with PPO, decides from that what the object is worth.
  *
- * <p>It follows Radford and others, "Language Models are Unsupervised Multitask Learners", 2019: a
- * decoder with causal attention, normalization before each sublayer, learned positions and GELU. A
- * token is a request. Its embedding is a sum of rows: one for the key, if it is hot, or for its
- * bucket; others for parts of its path, its resource kind and the time since the last request. So
- * even a key never seen before has a meaningful embedding. The output rows are such sums, too.
+ * <pre>{@code
+ * try (OnnxAgent agent = OnnxAgent.shipped()) {
+ *     float[] worth = agent.refreshWorth(List.of(new Expiry(history, 600)), now);
+ * }
+ * }</pre>
+ *
+ * <p>All classes are confined to one thread. The public ones besides {@link
+ * io.neurocache.predict.gpt.OnnxAgent} are shared with the trainer, so that training and nodes
+ * compute the same inputs. docs/internals/models.md is the model card.
  */
 @org.jspecify.annotations.NullMarked
 package io.neurocache.predict.gpt;

@@ -4,8 +4,6 @@ package io.neurocache.predict.onnx;
 public enum ElementType {
     /** 32-bit floating point. */
     FLOAT(1),
-    /** Signed 8-bit integers: quantized weights. */
-    INT8(3),
     /** Signed 64-bit integers: rows, positions, shapes, axes. */
     INT64(7);
 

@@ -15,9 +15,6 @@ public sealed interface OnnxAttribute {
     /** An integer, such as an axis. */
     record Int(String name, long value) implements OnnxAttribute {}
 
-    /** A floating-point number, such as an epsilon. */
-    record Real(String name, float value) implements OnnxAttribute {}
-
     /** A list of integers, such as a permutation. */
     record Ints(String name, List<Long> values) implements OnnxAttribute {
         /** Copies the list. */
@@ -25,7 +22,4 @@ public sealed interface OnnxAttribute {
             values = List.copyOf(values);
         }
     }
-
-    /** A string, such as the name of an approximation. */
-    record Text(String name, String value) implements OnnxAttribute {}
 }

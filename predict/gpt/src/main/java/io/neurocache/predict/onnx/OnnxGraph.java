@@ -6,9 +6,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Builds a network in the order of its computation, and writes it as an ONNX file.
@@ -18,17 +16,18 @@ import java.util.TreeMap;
  * name that is unknown or already defined, and for values that do not match their shape.
  */
 public final class OnnxGraph {
-    /** A dimension whose size is set by each run and is the same in all tensors. */
-    public static final long BATCH = -1;
+    /** A dimension whose size is set by each run. */
+    public static final long ANY = -1;
 
     private static final int IR_VERSION = 9;
-    private static final String BATCH_NAME = "batch";
+
+    /** The version of the standard operators. */
+    private static final int OPSET = 20;
 
     private final String graphName;
     private final List<ProtobufMessage> nodes = new ArrayList<>();
     private final List<ProtobufMessage> constants = new ArrayList<>();
     private final List<ProtobufMessage> inputs = new ArrayList<>();
-    private final List<ProtobufMessage> outputs = new ArrayList<>();
     private final Set<String> names = new HashSet<>();
     private final Set<String> unused = new HashSet<>();
 
@@ -38,21 +37,15 @@ public final class OnnxGraph {
     }
 
     /**
-     * Declares an input.
+     * Declares an input of floating-point numbers.
      *
-     * @param dimensions each 1 or more, or {@link #BATCH}
+     * @param dimensions each 1 or more, or {@link #ANY}
      * @return the name
      */
-    public String input(String name, ElementType type, long... dimensions) {
+    public String input(String name, long... dimensions) {
         define(name);
-        inputs.add(valueInfo(name, type, dimensions));
+        inputs.add(valueInfo(name, dimensions));
         return name;
-    }
-
-    /** Declares a computed value as an output. */
-    public void output(String name, ElementType type, long... dimensions) {
-        use(name);
-        outputs.add(valueInfo(name, type, dimensions));
     }
 
     /** Adds a copy of floating-point constants; returns the name. */
@@ -62,20 +55,15 @@ public final class OnnxGraph {
         return constant(name, ElementType.FLOAT, values.length, raw.array(), dimensions);
     }
 
-    /** Adds a copy of integer constants; returns the name. Without dimensions it is a scalar. */
-    public String longs(String name, long[] values, long... dimensions) {
+    /** Adds a constant list of integers; returns the name. */
+    public String longs(String name, long... values) {
         ByteBuffer raw = ByteBuffer.allocate(values.length * Long.BYTES);
         raw.order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().put(values);
-        return constant(name, ElementType.INT64, values.length, raw.array(), dimensions);
-    }
-
-    /** Adds a copy of 8-bit constants; returns the name. */
-    public String int8s(String name, byte[] values, long... dimensions) {
-        return constant(name, ElementType.INT8, values.length, values, dimensions);
+        return constant(name, ElementType.INT64, values.length, raw.array(), values.length);
     }
 
     private String constant(
-            String name, ElementType type, int count, byte[] raw, long[] dimensions) {
+            String name, ElementType type, int count, byte[] raw, long... dimensions) {
         long product = 1;
         for (long dimension : dimensions) {
             product = Math.multiplyExact(product, dimension);
@@ -94,26 +82,19 @@ public final class OnnxGraph {
     /** Adds a node with one output and returns its generated name. */
     public String node(String operator, List<String> arguments, OnnxAttribute... attributes) {
         String result = operator + '_' + nodes.size();
-        node(operator, arguments, List.of(result), attributes);
+        node(operator, arguments, result, attributes);
         return result;
     }
 
-    /** Adds a node with named outputs. */
-    public void node(
-            String operator,
-            List<String> arguments,
-            List<String> results,
-            OnnxAttribute... attributes) {
+    private void node(
+            String operator, List<String> arguments, String result, OnnxAttribute... attributes) {
         ProtobufMessage node = new ProtobufMessage();
         for (String argument : arguments) {
             use(argument);
             node.text(1, argument);
         }
-        for (String result : results) {
-            define(result);
-            node.text(2, result);
-        }
-        node.text(3, "node_" + nodes.size()).text(4, operator);
+        define(result);
+        node.text(2, result).text(3, "node_" + nodes.size()).text(4, operator);
         for (OnnxAttribute attribute : attributes) {
             node.message(5, attribute(attribute));
         }
@@ -123,9 +104,7 @@ public final class OnnxGraph {
     private static ProtobufMessage attribute(OnnxAttribute attribute) {
         ProtobufMessage message = new ProtobufMessage().text(1, attribute.name());
         return switch (attribute) {
-            case OnnxAttribute.Real(_, float value) -> message.real(2, value).number(20, 1);
             case OnnxAttribute.Int(_, long value) -> message.number(3, value).number(20, 2);
-            case OnnxAttribute.Text(_, String value) -> message.text(4, value).number(20, 3);
             case OnnxAttribute.Ints(_, List<Long> values) -> {
                 values.forEach(value -> message.number(8, value));
                 yield message.number(20, 7);
@@ -133,19 +112,18 @@ public final class OnnxGraph {
         };
     }
 
-    private static ProtobufMessage valueInfo(String name, ElementType type, long[] dimensions) {
+    private static ProtobufMessage valueInfo(String name, long[] dimensions) {
         ProtobufMessage shape = new ProtobufMessage();
         for (long size : dimensions) {
             ProtobufMessage dimension = new ProtobufMessage();
-            if (size == BATCH) {
-                dimension.text(2, BATCH_NAME);
-            } else {
+            if (size != ANY) {
                 Check.argument(size > 0, "dimensions must be positive", size);
                 dimension.number(1, size);
             }
             shape.message(1, dimension);
         }
-        ProtobufMessage tensor = new ProtobufMessage().number(1, type.number).message(2, shape);
+        ProtobufMessage tensor =
+                new ProtobufMessage().number(1, ElementType.FLOAT.number).message(2, shape);
         return new ProtobufMessage()
                 .text(1, name)
                 .message(2, new ProtobufMessage().message(1, tensor));
@@ -165,33 +143,28 @@ public final class OnnxGraph {
     }
 
     /**
-     * Returns the ONNX file.
+     * Completes the graph with its only output, and returns the ONNX file.
      *
-     * @param opset version of the standard ONNX operators
-     * @param metadata properties stored in the file
-     * @throws IllegalArgumentException if there is no output, or a constant is unused, for which
-     *     ONNX Runtime would log a warning on each load
+     * @param value the computed value that becomes the output
+     * @throws IllegalArgumentException if a constant is unused, for which ONNX Runtime would log a
+     *     warning on each load
      */
-    public byte[] model(int opset, Map<String, String> metadata) {
+    public byte[] model(String value, String outputName, long... dimensions) {
+        node("Identity", List.of(value), outputName);
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException("unused constants: " + unused);
         }
-        Check.argument(!outputs.isEmpty(), "the graph has no output", 0);
         ProtobufMessage graph = new ProtobufMessage();
         nodes.forEach(node -> graph.message(1, node));
         graph.text(2, graphName);
         constants.forEach(constant -> graph.message(5, constant));
         inputs.forEach(input -> graph.message(11, input));
-        outputs.forEach(output -> graph.message(12, output));
-        ProtobufMessage model =
-                new ProtobufMessage()
-                        .number(1, IR_VERSION)
-                        .text(2, "neurocache")
-                        .message(7, graph)
-                        .message(8, new ProtobufMessage().text(1, "").number(2, opset));
-        new TreeMap<>(metadata)
-                .forEach((key, value) ->
-                        model.message(14, new ProtobufMessage().text(1, key).text(2, value)));
-        return model.toByteArray();
+        graph.message(12, valueInfo(outputName, dimensions));
+        return new ProtobufMessage()
+                .number(1, IR_VERSION)
+                .text(2, "neurocache")
+                .message(7, graph)
+                .message(8, new ProtobufMessage().text(1, "").number(2, OPSET))
+                .toByteArray();
     }
 }

@@ -1,34 +1,29 @@
 package io.neurocache.predict.onnx;
 
 import ai.onnxruntime.OnnxTensor;
-import ai.onnxruntime.OnnxValue;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtLoggingLevel;
 import ai.onnxruntime.OrtSession;
-import io.neurocache.base.Check;
 import io.neurocache.predict.model.ModelException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
-import java.nio.LongBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A network loaded by ONNX Runtime. It runs on the caller's thread only, does not spin, and uses no
  * arena, which would retain memory.
  *
- * <p>Reference-counted, because closing a session while another thread uses it crashes the process.
- * It starts with one reference, released by {@link #close}. {@link #retain} adds another, to be
- * released in the same way; the last {@link #close} frees the native memory. Safe from any thread;
- * concurrent calls of {@link #run} need separate buffers.
+ * <p>Confined to one thread: closing a session while another thread uses it crashes the process.
  */
 public final class OrtModel implements AutoCloseable {
     private final OrtEnvironment environment;
     private final OrtSession session;
-    private final AtomicInteger references = new AtomicInteger(1);
 
     private OrtModel(OrtEnvironment environment, OrtSession session) {
         this.environment = environment;
@@ -82,50 +77,31 @@ public final class OrtModel implements AutoCloseable {
         return options;
     }
 
-    /** Adds a reference; returns false if the model is already closed. */
-    public boolean retain() {
-        int count = references.get();
-        while (count > 0) {
-            if (references.compareAndSet(count, count + 1)) {
-                return true;
-            }
-            count = references.get();
-        }
-        return false;
-    }
-
-    /** An input tensor. Direct buffers are read in place. */
-    public sealed interface Input {
-        /** Returns the input's name in the network. */
-        String name();
-
-        /** Returns the size of each dimension. */
-        List<Long> shape();
-
-        /** Integers, from the buffer's position to its limit. */
-        record Longs(String name, LongBuffer values, List<Long> shape) implements Input {}
-
-        /** Floating-point numbers, from the buffer's position to its limit. */
-        record Floats(String name, FloatBuffer values, List<Long> shape) implements Input {}
-    }
+    /** An input tensor, by its name in the network. */
+    @SuppressWarnings("ArrayRecordComponent") // Neither modified nor compared.
+    public record Input(String name, float[] values, long... shape) {}
 
     /**
-     * Runs the network.
+     * Runs the network and returns its only output.
      *
-     * @param outputs arrays to fill, by name of the output; each must have exactly its size
-     * @throws ModelException if the network fails, or an output has another size
+     * @throws ModelException if the network fails, or its output is not finite
+     * @throws IllegalStateException if it is closed
      */
-    public void run(List<Input> inputs, Map<String, float[]> outputs) throws ModelException {
-        Check.state(references.get() > 0, "the model is closed");
+    public float[] run(Input... inputs) throws ModelException {
         Map<String, OnnxTensor> tensors = new HashMap<>();
-        try {
+        // ONNX Runtime would copy arrays to direct buffers, which only a collection frees.
+        try (Arena arena = Arena.ofConfined()) {
             for (Input input : inputs) {
-                tensors.put(input.name(), tensor(input));
+                FloatBuffer values =
+                        arena.allocateFrom(ValueLayout.JAVA_FLOAT, input.values())
+                                .asByteBuffer()
+                                .order(ByteOrder.nativeOrder())
+                                .asFloatBuffer();
+                tensors.put(
+                        input.name(), OnnxTensor.createTensor(environment, values, input.shape()));
             }
-            try (OrtSession.Result result = session.run(tensors, outputs.keySet())) {
-                for (Map.Entry<String, float[]> output : outputs.entrySet()) {
-                    take(result.get(output.getKey()).orElseThrow(), output.getValue());
-                }
+            try (OrtSession.Result result = session.run(tensors)) {
+                return finite(((OnnxTensor) result.get(0)).getFloatBuffer());
             }
         } catch (OrtException e) {
             throw new ModelException("running the model failed: " + e.getMessage(), e);
@@ -134,35 +110,25 @@ public final class OrtModel implements AutoCloseable {
         }
     }
 
-    private OnnxTensor tensor(Input input) throws OrtException {
-        long[] shape = input.shape().stream().mapToLong(Long::longValue).toArray();
-        return switch (input) {
-            case Input.Longs(_, LongBuffer values, _) ->
-                    OnnxTensor.createTensor(environment, values, shape);
-            case Input.Floats(_, FloatBuffer values, _) ->
-                    OnnxTensor.createTensor(environment, values, shape);
-        };
-    }
-
-    private static void take(OnnxValue value, float[] to) throws ModelException {
-        if (!(value instanceof OnnxTensor tensor)
-                || tensor.getInfo().getNumElements() != to.length) {
-            throw new ModelException("an output of the model has the wrong size");
-        }
-        tensor.getFloatBuffer().get(to);
-    }
-
-    /** Releases a reference. */
-    @Override
-    public void close() throws ModelException {
-        int left = references.decrementAndGet();
-        Check.invariant(left >= 0, "model closed more often than retained");
-        if (left == 0) {
-            try {
-                session.close();
-            } catch (OrtException e) {
-                throw new ModelException("cannot close the model: " + e.getMessage(), e);
+    private static float[] finite(FloatBuffer output) throws ModelException {
+        float[] values = new float[output.remaining()];
+        output.get(values);
+        for (float value : values) {
+            if (!Float.isFinite(value)) {
+                throw new ModelException("the output of the model is not finite");
             }
+        }
+        return values;
+    }
+
+    /** Frees the native memory. */
+    @Override
+    public void close() {
+        try {
+            session.close();
+        } catch (OrtException e) {
+            throw new UncheckedIOException(
+                    new ModelException("cannot close the model: " + e.getMessage(), e));
         }
     }
 }

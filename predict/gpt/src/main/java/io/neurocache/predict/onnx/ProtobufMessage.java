@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 final class ProtobufMessage {
     static final int VARINT = 0;
     static final int LENGTH_DELIMITED = 2;
-    static final int FIXED_32 = 5;
 
     /** Number of bits of the wire type, which follows the field number in a tag. */
     static final int TYPE_BITS = 3;
@@ -23,15 +22,6 @@ final class ProtobufMessage {
     ProtobufMessage number(int field, long value) {
         tag(field, VARINT);
         varint(value);
-        return this;
-    }
-
-    ProtobufMessage real(int field, float value) {
-        tag(field, FIXED_32);
-        int bits = Float.floatToRawIntBits(value);
-        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-            bytes.write(bits >>> shift);
-        }
         return this;
     }
 

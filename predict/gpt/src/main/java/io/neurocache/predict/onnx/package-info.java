@@ -3,13 +3,11 @@
  *
  * <pre>{@code
  * OnnxGraph graph = new OnnxGraph("score");
- * String x = graph.input("x", ElementType.FLOAT, OnnxGraph.BATCH, 6);
+ * String x = graph.input("x", OnnxGraph.ANY, 6);
  * String w = graph.floats("w", weights, 6, 2);
  * String product = graph.node("MatMul", List.of(x, w));
- * graph.node("Softmax", List.of(product), List.of("p"), new OnnxAttribute.Int("axis", -1));
- * graph.output("p", ElementType.FLOAT, OnnxGraph.BATCH, 2);
- * try (OrtModel model = OrtModel.load(graph.model(20, Map.of("seed", "1")))) {
- *     ...
+ * try (OrtModel model = OrtModel.load(graph.model(product, "y", OnnxGraph.ANY, 2))) {
+ *     float[] y = model.run(new OrtModel.Input("x", values, 1, 6));
  * }
  * }</pre>
  *

@@ -1,46 +1,35 @@
 package io.neurocache.predict.onnx;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.model.ModelException;
-import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OrtModelTest {
     private static byte[] doubling() {
         OnnxGraph graph = new OnnxGraph("doubling");
-        String x = graph.input("x", ElementType.FLOAT, OnnxGraph.BATCH);
-        graph.node("Add", List.of(x, x), List.of("y"));
-        graph.output("y", ElementType.FLOAT, OnnxGraph.BATCH);
-        return graph.model(20, Map.of());
+        String x = graph.input("x", OnnxGraph.ANY);
+        return graph.model(graph.node("Add", List.of(x, x)), "y", OnnxGraph.ANY);
     }
 
     private static OrtModel.Input x(float... values) {
-        return new OrtModel.Input.Floats(
-                "x", FloatBuffer.wrap(values), List.of((long) values.length));
+        return new OrtModel.Input("x", values, values.length);
     }
 
     @Test
     void itComputesTheOutputs() throws ModelException {
         try (OrtModel model = OrtModel.load(doubling())) {
-            float[] y = new float[3];
-            model.run(List.of(x(1, 2, 3)), Map.of("y", y));
-            assertArrayEquals(new float[] {2, 4, 6}, y);
+            assertArrayEquals(new float[] {2, 4, 6}, model.run(x(1, 2, 3)));
         }
     }
 
     @Test
-    void anOutputOfAnotherSizeIsRejected() throws ModelException {
+    void anOutputThatIsNotFiniteIsRejected() throws ModelException {
         try (OrtModel model = OrtModel.load(doubling())) {
-            assertThrows(
-                    ModelException.class,
-                    () -> model.run(List.of(x(1, 2, 3)), Map.of("y", new float[2])));
+            assertThrows(ModelException.class, () -> model.run(x(1, Float.MAX_VALUE)));
         }
     }
 
@@ -52,15 +41,9 @@ class OrtModelTest {
     }
 
     @Test
-    void theLastReferenceClosesTheModel() throws ModelException {
+    void aClosedModelDoesNotRun() throws ModelException {
         OrtModel model = OrtModel.load(doubling());
-        assertTrue(model.retain());
         model.close();
-        float[] y = new float[1];
-        model.run(List.of(x(4)), Map.of("y", y));
-        assertArrayEquals(new float[] {8}, y);
-        model.close();
-        assertFalse(model.retain(), "it is closed");
-        assertThrows(IllegalStateException.class, () -> model.run(List.of(x(4)), Map.of("y", y)));
+        assertThrows(IllegalStateException.class, () -> model.run(x(4)));
     }
 }

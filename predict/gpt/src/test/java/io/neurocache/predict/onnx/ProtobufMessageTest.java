@@ -46,11 +46,6 @@ class ProtobufMessageTest {
     }
 
     @Test
-    void floatsAreFourBytesInLittleEndianOrder() {
-        assertHex("150000803f", new ProtobufMessage().real(2, 1f));
-    }
-
-    @Test
     void longContentHasAMultiByteLength() {
         byte[] content = new byte[300];
         byte[] message = new ProtobufMessage().bytes(9, content).toByteArray();

@@ -5,15 +5,16 @@ import java.io.PrintStream;
 import java.util.function.Consumer;
 
 /** A line on the terminal that says what is being done; nothing elsewhere. Safe from any thread. */
-final class ProgressLine implements Consumer<String> {
+public final class ProgressLine implements Consumer<String> {
     private static final String CLEAR = "\r\033[K";
 
     private final PrintStream err;
     private final boolean isShown;
 
+    /** Creates a line that is written to a stream. */
     // JDK 25 returns null again if there is no terminal.
     @SuppressWarnings("SystemConsoleNull")
-    ProgressLine(PrintStream err) {
+    public ProgressLine(PrintStream err) {
         this.err = err;
         Console console = System.console();
         isShown = console != null && console.isTerminal();

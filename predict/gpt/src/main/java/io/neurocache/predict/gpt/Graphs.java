@@ -1,0 +1,125 @@
+package io.neurocache.predict.gpt;
+
+import static io.neurocache.predict.gpt.Tokens.CONTEXT;
+import static io.neurocache.predict.gpt.Weights.HEADS;
+import static io.neurocache.predict.gpt.Weights.WIDTH;
+
+import io.neurocache.predict.forecast.Gaps;
+import io.neurocache.predict.gpt.Weights.Parameter;
+import io.neurocache.predict.onnx.ElementType;
+import io.neurocache.predict.onnx.OnnxAttribute;
+import io.neurocache.predict.onnx.OnnxGraph;
+import java.util.List;
+
+/**
+ * Writes the two networks as ONNX graphs. These are the only graphs that ONNX Runtime gets: a model
+ * file supplies their weights and nothing else.
+ */
+final class Graphs {
+    static final String GAPS = "gap_bins";
+    static final String POSITIONS = "visit_positions";
+    static final String FACTS = "visit_facts";
+    static final String MASK = "mask";
+    static final String LAST = "last_visits";
+    static final String OBSERVATIONS = "observations";
+    static final String OUTPUT = "output";
+
+    private static final int HEAD_WIDTH = WIDTH / HEADS;
+    private static final OnnxAttribute TRANSPOSED = new OnnxAttribute.Int("transB", 1);
+
+    private final OnnxGraph graph;
+
+    private Graphs(String name, List<Parameter> parameters, float[] weights) {
+        graph = new OnnxGraph(name);
+        for (Parameter parameter : parameters) {
+            graph.floats(parameter.name(), parameter.slice(weights), parameter.dimensions());
+        }
+    }
+
+    /**
+     * Returns GPT-2. Its inputs are those of {@link Tokens} and the index of each object's last
+     * visit; its output is the logarithm of a hazard for each object and bin.
+     */
+    static byte[] gpt(Weights weights) {
+        return new Graphs("gpt2", Weights.GPT, weights.gpt()).gpt();
+    }
+
+    /** Returns the actor, whose output is a correction for each {@link Observation}. */
+    static byte[] actor(Weights weights) {
+        return new Graphs("actor", Weights.ACTOR, weights.actor()).actor();
+    }
+
+    private byte[] actor() {
+        String x = graph.input(OBSERVATIONS, OnnxGraph.ANY, Observation.SIZE);
+        String hidden = graph.node("Relu", List.of(linear(x, "actor.hidden")));
+        return graph.model(linear(hidden, "actor.output"), OUTPUT, OnnxGraph.ANY, 1);
+    }
+
+    private byte[] gpt() {
+        graph.input(MASK, OnnxGraph.ANY, 1, CONTEXT, CONTEXT);
+        graph.longs("by_head", -1, CONTEXT, HEADS, HEAD_WIDTH);
+        graph.longs("by_token", -1, WIDTH);
+        graph.floats("score_scale", new float[] {(float) (1 / Math.sqrt(HEAD_WIDTH))}, 1);
+        String x = linear(graph.input(FACTS, OnnxGraph.ANY, Tokens.FACTS), "facts");
+        x = add(x, rows("gaps", indexes(GAPS)));
+        x = add(x, rows("positions", indexes(POSITIONS)));
+        for (int layer = 0; layer < Weights.LAYERS; layer++) {
+            String block = "block" + layer;
+            String attended = attention(norm(x, block + ".norm1"), block);
+            if (layer == Weights.LAYERS - 1) {
+                // From here on, the earlier visits have no effect on the last one.
+                String last = indexes(LAST);
+                x = rows(x, last);
+                attended = rows(attended, last);
+            }
+            x = add(x, linear(attended, block + ".projection"));
+            String up = linear(norm(x, block + ".norm2"), block + ".up");
+            x = add(x, linear(graph.node("Gelu", List.of(up)), block + ".down"));
+        }
+        String logHazards =
+                graph.node("Gemm", List.of(norm(x, "norm"), "gaps", "hazards.bias"), TRANSPOSED);
+        return graph.model(logHazards, OUTPUT, OnnxGraph.ANY, Gaps.BINS);
+    }
+
+    private String attention(String x, String block) {
+        String query = heads(linear(x, block + ".query"), List.of(0L, 2L, 1L, 3L));
+        String key = heads(linear(x, block + ".key"), List.of(0L, 2L, 3L, 1L));
+        String value = heads(linear(x, block + ".value"), List.of(0L, 2L, 1L, 3L));
+        String products = graph.node("MatMul", List.of(query, key));
+        String scores = add(graph.node("Mul", List.of(products, "score_scale")), MASK);
+        String mixed = graph.node("MatMul", List.of(graph.node("Softmax", List.of(scores)), value));
+        return graph.node(
+                "Reshape", List.of(transpose(mixed, List.of(0L, 2L, 1L, 3L)), "by_token"));
+    }
+
+    private String heads(String x, List<Long> order) {
+        return transpose(graph.node("Reshape", List.of(x, "by_head")), order);
+    }
+
+    private String transpose(String x, List<Long> order) {
+        return graph.node("Transpose", List.of(x), new OnnxAttribute.Ints("perm", order));
+    }
+
+    private String indexes(String input) {
+        return graph.node(
+                "Cast",
+                List.of(graph.input(input, OnnxGraph.ANY)),
+                OnnxAttribute.type("to", ElementType.INT64));
+    }
+
+    private String rows(String table, String indexes) {
+        return graph.node("Gather", List.of(table, indexes));
+    }
+
+    private String norm(String x, String name) {
+        return graph.node("LayerNormalization", List.of(x, name + ".scale", name + ".shift"));
+    }
+
+    private String linear(String x, String name) {
+        return graph.node("Gemm", List.of(x, name + ".weight", name + ".bias"), TRANSPOSED);
+    }
+
+    private String add(String a, String b) {
+        return graph.node("Add", List.of(a, b));
+    }
+}

@@ -1,0 +1,170 @@
+package io.neurocache.predict.gpt;
+
+import io.neurocache.base.Check;
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Fact;
+import io.neurocache.predict.forecast.History;
+import io.neurocache.predict.gpt.Observation.State;
+import io.neurocache.predict.model.ModelException;
+import io.neurocache.predict.model.ModelFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/**
+ * Values objects with GPT-2 and the PPO actor, on the caller's thread.
+ *
+ * <p>GPT-2 runs once for each visit after which an object is valued; the actor, which costs far
+ * less, runs each time. The methods of {@link Agent} throw {@link UncheckedIOException} with a
+ * {@link ModelException} if a network fails or its output is not finite.
+ */
+public final class OnnxAgent implements Agent, AutoCloseable {
+    private static final String SHIPPED = "shipped.model";
+
+    /** About 6 MB. */
+    private static final int MAX_FORECASTS = 1 << 14;
+
+    private final Networks networks;
+
+    /** In the order of use. Histories are compared by identity. */
+    private final LinkedHashMap<History, Known> forecasts = new LinkedHashMap<>(16, .75f, true);
+
+    /** The forecast after a number of visits. */
+    private record Known(long visitCount, Forecast forecast) {}
+
+    private OnnxAgent(Networks networks) {
+        this.networks = networks;
+    }
+
+    /**
+     * Loads the models that come with NeuroCache.
+     *
+     * @throws ModelException if ONNX Runtime is not available
+     */
+    public static OnnxAgent shipped() throws ModelException {
+        return load(shippedFile());
+    }
+
+    /** Returns the file of the models that come with NeuroCache. */
+    public static ModelFile shippedFile() throws ModelException {
+        byte[] file;
+        try (InputStream in = OnnxAgent.class.getResourceAsStream(SHIPPED)) {
+            file = in == null ? new byte[0] : in.readAllBytes();
+        } catch (IOException e) {
+            throw new ModelException("cannot read the shipped model: " + e.getMessage(), e);
+        }
+        return ModelFile.parse(file);
+    }
+
+    /**
+     * Loads the models of a file.
+     *
+     * @throws ModelException if its weights are invalid, or ONNX Runtime is not available
+     */
+    public static OnnxAgent load(ModelFile file) throws ModelException {
+        return new OnnxAgent(new Networks(Weights.of(file.weights())));
+    }
+
+    @Override
+    public float[] refreshWorth(List<Expiry> batch, double now) {
+        List<State> states = states(batch.stream().map(Expiry::history).toList(), now);
+        List<Observation> observations = new ArrayList<>(batch.size());
+        for (int i = 0; i < batch.size(); i++) {
+            double lifetime = batch.get(i).lifetime() * batch.get(i).history().speed();
+            observations.add(Observation.toRefresh(states.get(i), lifetime));
+        }
+        return worth(observations);
+    }
+
+    @Override
+    public float[] keepWorth(List<History> batch, double now, double horizon) {
+        List<State> states = states(batch, now);
+        List<Observation> observations = new ArrayList<>(batch.size());
+        for (int i = 0; i < batch.size(); i++) {
+            observations.add(Observation.toKeep(states.get(i), horizon * batch.get(i).speed()));
+        }
+        float[] worth = worth(observations);
+        for (int i = 0; i < worth.length; i++) {
+            worth[i] *= batch.get(i).speed();
+        }
+        return worth;
+    }
+
+    @Override
+    public double chance(History history, double now, double seconds) {
+        State state = states(List.of(history), now).getFirst();
+        return state.forecast().chance(state.idle(), seconds * history.speed());
+    }
+
+    private List<State> states(List<History> batch, double now) {
+        Forecast[] found = new Forecast[batch.size()];
+        List<Integer> missing = new ArrayList<>();
+        for (int i = 0; i < found.length; i++) {
+            Known known = forecasts.get(batch.get(i));
+            if (known != null && known.visitCount() == batch.get(i).visitCount()) {
+                found[i] = known.forecast();
+            } else {
+                missing.add(i);
+            }
+        }
+        List<Forecast> computed = forecast(missing.stream().map(batch::get).toList());
+        for (int i = 0; i < missing.size(); i++) {
+            found[missing.get(i)] = computed.get(i);
+        }
+        List<State> states = new ArrayList<>(found.length);
+        for (int i = 0; i < found.length; i++) {
+            History history = batch.get(i);
+            double loadChange = history.load(now) - Fact.LOAD.value(history.visit(0));
+            states.add(new State(found[i], history.idle(now) * history.speed(), loadChange));
+        }
+        return states;
+    }
+
+    private List<Forecast> forecast(List<History> histories) {
+        List<Forecast> computed;
+        try {
+            computed = networks.forecast(histories.stream().map(OnnxAgent::visits).toList());
+        } catch (ModelException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+        for (int i = 0; i < computed.size(); i++) {
+            History history = histories.get(i);
+            forecasts.put(history, new Known(history.visitCount(), computed.get(i)));
+            if (forecasts.size() > MAX_FORECASTS) {
+                forecasts.pollFirstEntry();
+            }
+        }
+        return computed;
+    }
+
+    private static long[] visits(History history) {
+        Check.argument(history.visitCount() > 0, "the history has no visit");
+        long[] visits = new long[(int) Math.min(Tokens.CONTEXT, history.visitCount())];
+        for (int i = 0; i < visits.length; i++) {
+            visits[i] = history.visit(visits.length - 1 - i);
+        }
+        return visits;
+    }
+
+    private float[] worth(List<Observation> observations) {
+        try {
+            float[] worth =
+                    observations.isEmpty() ? new float[0] : networks.corrections(observations);
+            for (int i = 0; i < worth.length; i++) {
+                worth[i] = (float) observations.get(i).worth(worth[i]);
+            }
+            return worth;
+        } catch (ModelException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    /** Frees the native memory. */
+    @Override
+    public void close() {
+        networks.close();
+    }
+}

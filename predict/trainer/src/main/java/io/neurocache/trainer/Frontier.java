@@ -1,0 +1,140 @@
+package io.neurocache.trainer;
+
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.forecast.History;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The misses that an agent's refreshes remove, for any number of extra origin requests. The cache
+ * holds everything, all objects have one lifetime, and fetches take no time.
+ *
+ * <p>A node's controller spends a little more or less than its budget, which would hide the small
+ * differences between two agents. So this replays the log at many fixed prices, and interpolates.
+ * All prices run in one pass: a set of them is a bit mask, and they share the agent's estimates.
+ */
+final class Frontier {
+    /** Price 0 is infinite. The others fall from 20 by a quarter in the logarithm. */
+    private static final int PRICES = 48;
+
+    private static final double[] PRICE = prices();
+
+    /** A price is dropped once it has caused this many times the fetches of price 0. */
+    private static final double MAX_FETCH_RATIO = 3;
+
+    /** More than any price could save, for logs that are too short for a ratio. */
+    private static final int SPARE_FETCHES = 1_000;
+
+    private final Agent agent;
+    private final double lifetime;
+    private final long[] misses = new long[PRICES];
+    private final long[] fetches = new long[PRICES];
+
+    /** By key, the prices at which the object is fresh. */
+    private final long[] fresh;
+
+    private final Deque<Timer> timers = new ArrayDeque<>();
+    private long activePrices = (1L << PRICES) - 1;
+    private boolean isCounting;
+
+    private record Timer(double time, int key, History history, long prices) {}
+
+    /**
+     * Replays a log.
+     *
+     * @param from the first request that counts; the earlier ones fill the histories and the cache
+     */
+    Frontier(Agent agent, Requests requests, int from, double lifetime) {
+        this.agent = agent;
+        this.lifetime = lifetime;
+        this.fresh = new long[requests.keys()];
+        Histories histories = new Histories(requests.keys());
+        for (int request = 0; request < requests.size(); request++) {
+            double now = requests.time(request);
+            while (!timers.isEmpty() && timers.getFirst().time() <= now) {
+                expire(timers.getFirst().time());
+            }
+            isCounting = request >= from;
+            int key = requests.key(request);
+            History history = histories.of(key);
+            history.request(now, requests.client(request), requests.isCrawler(request));
+            history.setLifetime(lifetime);
+            long stale = activePrices & ~fresh[key];
+            count(misses, stale);
+            fetch(new Timer(now + lifetime, key, history, stale));
+        }
+    }
+
+    private static double[] prices() {
+        double[] prices = new double[PRICES];
+        prices[0] = Double.POSITIVE_INFINITY;
+        for (int i = 1; i < PRICES; i++) {
+            prices[i] = 20 * Math.exp((1 - i) / 4.0);
+        }
+        return prices;
+    }
+
+    private void expire(double now) {
+        List<Timer> due = new ArrayList<>();
+        while (!timers.isEmpty() && timers.getFirst().time() <= now) {
+            due.add(timers.removeFirst());
+        }
+        List<Agent.Expiry> batch =
+                due.stream().map(timer -> new Agent.Expiry(timer.history(), lifetime)).toList();
+        float[] worth = isCounting ? agent.refreshWorth(batch, now) : new float[due.size()];
+        for (int i = 0; i < worth.length; i++) {
+            Timer timer = due.get(i);
+            int highest = 0;
+            while (highest < PRICES && PRICE[highest] >= worth[i]) {
+                highest++;
+            }
+            long refreshed = timer.prices() & activePrices & (-1L << highest);
+            fresh[timer.key()] &= ~timer.prices();
+            fetch(new Timer(now + lifetime, timer.key(), timer.history(), refreshed));
+        }
+    }
+
+    private void fetch(Timer timer) {
+        if (timer.prices() != 0) {
+            fresh[timer.key()] |= timer.prices();
+            timers.addLast(timer);
+            count(fetches, timer.prices());
+            int lowest = Long.SIZE - 1 - Long.numberOfLeadingZeros(activePrices);
+            if (fetches[lowest] > MAX_FETCH_RATIO * fetches[0] + SPARE_FETCHES) {
+                activePrices &= ~(1L << lowest);
+            }
+        }
+    }
+
+    private void count(long[] counters, long prices) {
+        for (long rest = isCounting ? prices : 0; rest != 0; rest &= rest - 1) {
+            counters[Long.numberOfTrailingZeros(rest)]++;
+        }
+    }
+
+    /**
+     * Returns the share of misses that are removed.
+     *
+     * @param budget the extra origin requests, as a share of those without refreshes; at most 1
+     */
+    double removed(double budget) {
+        double allowed = fetches[0] * (1 + budget);
+        int price = 0;
+        while (isActive(price + 1) && fetches[price + 1] <= allowed) {
+            price++;
+        }
+        double left = misses[price];
+        if (isActive(price + 1)) {
+            double share = (allowed - fetches[price]) / (fetches[price + 1] - fetches[price]);
+            left += share * (misses[price + 1] - misses[price]);
+        }
+        return misses[0] == 0 ? 0 : 1 - left / misses[0];
+    }
+
+    private boolean isActive(int price) {
+        return (activePrices >>> price & 1) != 0;
+    }
+}

@@ -1,0 +1,111 @@
+package io.neurocache.trainer;
+
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.Shape;
+import ai.djl.nn.Activation;
+import ai.djl.nn.core.Linear;
+import ai.djl.training.GradientCollector;
+import ai.djl.training.optimizer.Optimizer;
+import io.neurocache.predict.gpt.Weights;
+import io.neurocache.predict.gpt.Weights.Parameter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** The parameters of a network as DJL arrays, which live as long as their manager. */
+final class Network {
+    private final NDManager manager;
+    private final List<Parameter> parameters;
+    private final Map<String, NDArray> arrays = new LinkedHashMap<>();
+
+    Network(NDManager manager, List<Parameter> parameters, float[] weights) {
+        this.manager = manager;
+        this.parameters = parameters;
+        for (Parameter parameter : parameters) {
+            NDArray array = manager.create(parameter.slice(weights), new Shape(parameter.shape()));
+            array.setRequiresGradient(true);
+            arrays.put(parameter.name(), array);
+        }
+    }
+
+    /** Returns weights to start from. The output of a perceptron is 0. */
+    static float[] initialWeights(List<Parameter> parameters, RandomGenerator random) {
+        float[] weights = new float[Weights.size(parameters)];
+        for (Parameter parameter : parameters) {
+            for (int i = 0; i < parameter.size(); i++) {
+                weights[parameter.offset() + i] = (float) initialWeight(parameter, i, random);
+            }
+        }
+        return weights;
+    }
+
+    private static double initialWeight(Parameter parameter, int index, RandomGenerator random) {
+        String name = parameter.name();
+        if (name.equals("gaps")) {
+            // Cosine waves, so that adjacent bins start out alike.
+            int bin = index / Weights.WIDTH;
+            int frequency = index % Weights.WIDTH + 1;
+            double angle = Math.PI * bin * frequency / parameter.shape().getFirst();
+            return .3 * Math.cos(angle) / Math.sqrt(frequency);
+        }
+        if (name.equals("hazards.bias")) {
+            return -3;
+        }
+        if (name.endsWith(".weight") && !name.endsWith(".output.weight")) {
+            return random.nextDouble(-1, 1) / Math.sqrt(parameter.shape().getLast());
+        }
+        return name.endsWith(".scale") ? 1 : 0;
+    }
+
+    NDArray get(String name) {
+        return Objects.requireNonNull(arrays.get(name), name);
+    }
+
+    NDArray linear(NDArray x, String name) {
+        return Linear.linear(x, get(name + ".weight"), get(name + ".bias")).singletonOrThrow();
+    }
+
+    /** Returns the output of a {@linkplain Weights#perceptron perceptron} for each row. */
+    NDArray perceptron(NDArray rows, String name) {
+        return linear(Activation.relu(linear(rows, name + ".hidden")), name + ".output").flatten();
+    }
+
+    /** Returns the result of a computation, and frees all of its arrays. */
+    float[] evaluate(Function<NDManager, NDArray> computation) {
+        try (NDManager step = newStep()) {
+            return computation.apply(step).toFloatArray();
+        }
+    }
+
+    /** Takes one step that lowers a loss, and frees all of its arrays. */
+    void minimize(Optimizer optimizer, Function<NDManager, NDArray> loss) {
+        try (NDManager step = newStep()) {
+            try (GradientCollector collector = manager.getEngine().newGradientCollector()) {
+                collector.backward(loss.apply(step));
+            }
+            arrays.forEach((name, array) -> optimizer.update(name, array, array.getGradient()));
+        }
+    }
+
+    /** A result belongs to the manager of its operand, so the step borrows the parameters. */
+    private NDManager newStep() {
+        NDManager step = manager.newSubManager();
+        step.tempAttachAll(new NDList(arrays.values()));
+        return step;
+    }
+
+    /** Returns a copy of the current weights. */
+    float[] weights() {
+        float[] weights = new float[Weights.size(parameters)];
+        for (Parameter parameter : parameters) {
+            float[] values = get(parameter.name()).toFloatArray();
+            System.arraycopy(values, 0, weights, parameter.offset(), values.length);
+        }
+        return weights;
+    }
+}

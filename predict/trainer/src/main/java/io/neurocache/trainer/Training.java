@@ -1,0 +1,100 @@
+package io.neurocache.trainer;
+
+import ai.djl.ndarray.NDManager;
+import io.neurocache.predict.gpt.Networks;
+import io.neurocache.predict.gpt.Weights;
+import io.neurocache.predict.model.ModelException;
+import io.neurocache.trainer.Episode.World;
+import io.neurocache.trainer.Visits.Variation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.stream.IntStream;
+
+/** Trains GPT-2, and then the agent on its forecasts. A seed always gives the same weights. */
+final class Training {
+    private static final List<Variation> VARIATIONS =
+            List.of(
+                    Variation.NONE,
+                    new Variation(.3, true),
+                    new Variation(.6, true),
+                    new Variation(1.7, true),
+                    new Variation(3, true),
+                    new Variation(6, true),
+                    new Variation(1.3, false));
+
+    /** The steps of GPT-2 for each round of PPO. */
+    private static final int STEPS_PER_ROUND = 12;
+
+    private static final int BAR_WIDTH = 30;
+
+    private final SplittableRandom random;
+    private final Consumer<String> progress;
+
+    /**
+     * Creates a training.
+     *
+     * @param progress receives a line with a progress bar after each step
+     */
+    Training(long seed, Consumer<String> progress) {
+        this.random = new SplittableRandom(seed);
+        this.progress = progress;
+    }
+
+    /** Returns untrained weights. */
+    Weights initialWeights() throws ModelException {
+        return Weights.of(
+                Network.initialWeights(Weights.GPT, random),
+                Network.initialWeights(Weights.ACTOR, random));
+    }
+
+    /**
+     * Returns the trained weights.
+     *
+     * @throws IOException if a library cannot be loaded, or the training diverges
+     */
+    Weights run(Weights start, List<Requests> logs, int steps) throws IOException {
+        try (NDManager manager = Torch.start().newBaseManager()) {
+            List<Visits> varied = new ArrayList<>();
+            for (Requests log : logs) {
+                VARIATIONS.forEach(variation -> varied.add(new Visits(log, variation)));
+            }
+            float[] gpt = new Gpt(manager, start.gpt()).train(varied, steps, random, bar("GPT-2"));
+            List<World> worlds = worlds(Weights.of(gpt, start.actor()), logs);
+            int rounds = Math.ceilDiv(steps, STEPS_PER_ROUND);
+            ActorCritic agent = new ActorCritic(manager, start.actor(), random);
+            return Weights.of(gpt, agent.train(worlds, rounds, bar("PPO")));
+        }
+    }
+
+    /** The forecasts come from ONNX Runtime, so the agent learns from what a node will see. */
+    private List<World> worlds(Weights weights, List<Requests> logs) throws ModelException {
+        List<World> worlds = new ArrayList<>();
+        try (Networks networks = new Networks(weights)) {
+            for (Requests log : logs) {
+                progress.accept("forecasting the visits of " + log.name());
+                Visits visits = new Visits(log, Variation.NONE);
+                List<long[]> histories =
+                        IntStream.range(0, visits.size()).mapToObj(visits::history).toList();
+                worlds.add(new World(visits, networks.forecast(histories)));
+            }
+        }
+        return worlds;
+    }
+
+    private DoubleConsumer bar(String model) {
+        return share -> {
+            int done = (int) (share * BAR_WIDTH);
+            progress.accept(
+                    "training %-5s [%s%s] %3.0f%%"
+                            .formatted(
+                                    model,
+                                    "#".repeat(done),
+                                    " ".repeat(BAR_WIDTH - done),
+                                    100 * share));
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package io.neurocache.trainer;
+
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.forecast.History;
+import io.neurocache.predict.gpt.Tokens;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * The visits of a log as a node's {@link History} records them, with what a node cannot know: when
+ * the next one comes. They are numbered object by object, and in order of time for each.
+ */
+final class Visits {
+    /** Objects with more visits are nearly always cached and fresh, so they are sampled less. */
+    private static final double HOT_VISITS = 100;
+
+    private final long[] facts;
+    private final double[] times;
+
+    /** The number of earlier visits to the same object. */
+    private final int[] earlier;
+
+    private final double[] requestTimes;
+    private final float[] loads;
+
+    /**
+     * A variation of a log, which teaches the models about sites that are not in it.
+     *
+     * @param slowness the factor for all times
+     * @param hasClients false for a site behind a proxy, where all clients look the same
+     */
+    record Variation(double slowness, boolean hasClients) {
+        static final Variation NONE = new Variation(1, true);
+    }
+
+    Visits(Requests requests, Variation variation) {
+        requestTimes = new double[requests.size()];
+        loads = new float[requests.size()];
+        long[] factsByRequest = new long[requests.size()];
+        int[] earlierByRequest = new int[requests.size()];
+        IntStream.Builder beginnings = IntStream.builder();
+        Histories histories = new Histories(requests.keys());
+        for (int request = 0; request < requests.size(); request++) {
+            double now = requests.time(request) * variation.slowness();
+            History history = histories.of(requests.key(request));
+            long before = history.visitCount();
+            long client = variation.hasClients() ? requests.client(request) : 0;
+            history.request(now, client, requests.isCrawler(request));
+            requestTimes[request] = now;
+            loads[request] = (float) history.load(now);
+            if (history.visitCount() > before) {
+                beginnings.add(request);
+                factsByRequest[request] = history.visit(0);
+                earlierByRequest[request] = (int) before;
+            }
+        }
+        int[] order =
+                beginnings
+                        .build()
+                        .boxed()
+                        .sorted(Comparator.comparingInt(requests::key))
+                        .mapToInt(Integer::intValue)
+                        .toArray();
+        facts = Arrays.stream(order).mapToLong(request -> factsByRequest[request]).toArray();
+        times = Arrays.stream(order).mapToDouble(request -> requestTimes[request]).toArray();
+        earlier = Arrays.stream(order).map(request -> earlierByRequest[request]).toArray();
+    }
+
+    int size() {
+        return facts.length;
+    }
+
+    /** Returns a random visit. Its chance depends only on the past, or it would bias the future. */
+    int sample(RandomGenerator random) {
+        int visit;
+        do {
+            visit = random.nextInt(size());
+        } while (random.nextDouble() > Math.sqrt(HOT_VISITS / (earlier[visit] + 1)));
+        return visit;
+    }
+
+    /** Returns the facts of consecutive visits. */
+    long[] facts(int from, int to) {
+        return Arrays.copyOfRange(facts, from, to);
+    }
+
+    /** Returns the facts that the object's history holds after a visit. */
+    long[] history(int visit) {
+        return facts(visit - Math.min(earlier[visit], Tokens.CONTEXT - 1), visit + 1);
+    }
+
+    double time(int visit) {
+        return times[visit];
+    }
+
+    /** Returns whether the log has no later visit to the same object. */
+    boolean isLast(int visit) {
+        return visit + 1 == size() || earlier[visit + 1] == 0;
+    }
+
+    /** Returns the time of the next visit to the same object, or infinity. */
+    double nextTime(int visit) {
+        return isLast(visit) ? Double.POSITIVE_INFINITY : times[visit + 1];
+    }
+
+    /** Returns the object's last visit before a time, which must be after the given visit. */
+    int lastBefore(int visit, double time) {
+        int last = visit;
+        while (nextTime(last) < time) {
+            last++;
+        }
+        return last;
+    }
+
+    /** Returns the time of the last request. */
+    double end() {
+        return requestTimes[requestTimes.length - 1];
+    }
+
+    /** Returns the load at the last request up to a time, which is not negative. */
+    double load(double time) {
+        int found = Arrays.binarySearch(requestTimes, time);
+        return loads[found >= 0 ? found : -found - 2];
+    }
+}
