@@ -18,7 +18,6 @@ export type WireLine =
     | EvictLine
     | PurgeLine
     | PrefetchLine
-    | ModelLine
     | PolicyLine
     | AlertLine
     | AnnotationLine
@@ -450,31 +449,6 @@ export interface PrefetchLine {
     sample: number;
 }
 /**
- * The active prediction model.
- */
-export interface ModelLine {
-    /**
-     * Id of the event.
-     */
-    seq: number;
-    type: "model";
-    /**
-     * Clock of the reporting node, in ms since the epoch.
-     */
-    t: number;
-    /**
-     * The reporting node.
-     */
-    node: number;
-    /**
-     * Id of the event in the journal of the reporting node, if another node serves it.
-     */
-    src?: number;
-    id: string;
-    precision: number | null;
-    latency_us: number | null;
-}
-/**
  * The active eviction policy.
  */
 export interface PolicyLine {
@@ -727,7 +701,6 @@ export interface NodeView {
      * The nodes that this one cannot reach.
      */
     misses: number[];
-    model: string;
     /**
      * The active eviction policy.
      */
@@ -750,7 +723,7 @@ export interface OriginRoute {
 
 /** Required fields of each line type, with their types. */
 export const requiredFields: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-    "view": { id: "number", raft: "string", edge: "string", kind: "string", up: "boolean?", version: "string", role: "string", term: "number", leader: "number", commit: "number", applied: "number", last: "number", misses: "array", model: "string", action: "string", slab: "object", stats: "any" },
+    "view": { id: "number", raft: "string", edge: "string", kind: "string", up: "boolean?", version: "string", role: "string", term: "number", leader: "number", commit: "number", applied: "number", last: "number", misses: "array", action: "string", slab: "object", stats: "any" },
     "election": { seq: "number", t: "number", node: "number", term: "number", pre: "boolean", reason: "string" },
     "vote": { seq: "number", t: "number", node: "number", from: "number", to: "number", term: "number", granted: "boolean", pre: "boolean" },
     "leader": { seq: "number", t: "number", node: "number", id: "number", term: "number" },
@@ -766,7 +739,6 @@ export const requiredFields: Readonly<Record<string, Readonly<Record<string, str
     "evict": { seq: "number", t: "number", node: "number", key: "string", bytes: "number", policy: "string", sample: "number" },
     "purge": { seq: "number", t: "number", node: "number", scope: "string", names: "array", soft: "boolean", count: "number", index: "number", by: "number" },
     "prefetch": { seq: "number", t: "number", node: "number", key: "string", sample: "number" },
-    "model": { seq: "number", t: "number", node: "number", id: "string", precision: "number?", latency_us: "number?" },
     "policy": { seq: "number", t: "number", node: "number", name: "string", action: "string", reward: "number?", fallback: "boolean" },
     "alert": { seq: "number", t: "number", node: "number", id: "string", severity: "string", subject: "string", since: "number", count: "number", message: "string", hint: "string", state: "string" },
     "annotation": { seq: "number", t: "number", node: "number", text: "string" },

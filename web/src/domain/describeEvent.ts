@@ -46,7 +46,7 @@ export function describeEvent(event: WireEvent): string {
 }
 
 type CacheEvent = EventOf<
-    "hit" | "miss" | "fill" | "evict" | "purge" | "prefetch" | "model" | "policy" | "slab" | "stats"
+    "hit" | "miss" | "fill" | "evict" | "purge" | "prefetch" | "policy" | "slab" | "stats"
 >;
 
 function cacheSentence(event: CacheEvent): string {
@@ -62,10 +62,6 @@ function cacheSentence(event: CacheEvent): string {
             return purge(event);
         case "prefetch":
             return prefetch(event);
-        case "model":
-            return event.id === ""
-                ? "no prediction model is active"
-                : `prediction model ${event.id}, precision ${percent(event.precision)}`;
         case "policy":
             return `eviction policy ${event.action}${event.fallback ? " (fallback)" : ""}`;
         case "slab":

@@ -32,7 +32,6 @@ const FAMILY: Readonly<Record<WireEvent["type"], Family>> = {
     evict: "cache",
     purge: "cache",
     prefetch: "predict",
-    model: "predict",
     policy: "predict",
     slab: "metrics",
     stats: "metrics",
@@ -90,7 +89,6 @@ const BACKGROUND: ReadonlySet<WireEvent["type"]> = new Set([
     "commit",
     "stats",
     "slab",
-    "model",
     "policy",
 ]);
 

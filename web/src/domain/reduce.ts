@@ -56,12 +56,6 @@ function apply(state: ClusterState, event: WireEvent): ClusterState {
             return markReachable(state, event);
         case "node-down":
             return markUnreachable(state, event);
-        case "model":
-            return withNode(state, event.node, {
-                model: event.id,
-                modelPrecision: event.precision,
-                modelLatencyMicros: event.latency_us,
-            });
         case "policy":
             return withNode(state, event.node, {
                 action: event.action,

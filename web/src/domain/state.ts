@@ -38,9 +38,6 @@ export interface NodeState {
     misses: readonly number[];
     /** The last snapshot sent to it; phase "begin" while the transfer is in progress. */
     snap: { t: number; bytes: number; phase: "begin" | "end" } | null;
-    model: string;
-    modelPrecision: number | null;
-    modelLatencyMicros: number | null;
     /** The active eviction policy. */
     action: string;
     reward: number | null;
@@ -115,9 +112,6 @@ export function unknownNode(id: number): NodeState {
         match: null,
         misses: [],
         snap: null,
-        model: "",
-        modelPrecision: null,
-        modelLatencyMicros: null,
         action: "",
         reward: null,
         fallback: null,

@@ -17,7 +17,6 @@ final class NodeView {
     private final SortedSet<Integer> misses = new TreeSet<>();
     private String role = "unknown";
     private String version = "";
-    private String model = "";
     private String action = "";
     private long term;
     private int leader;
@@ -74,7 +73,6 @@ final class NodeView {
             }
             case EventBody.NodeUp other -> misses.remove(other.id());
             case EventBody.NodeDown other when other.id() > 0 -> misses.add(other.id());
-            case EventBody.Model active -> model = active.id();
             case EventBody.Policy active -> action = active.action();
             case EventBody.SlabRange range -> merge(range);
             default -> {
@@ -98,7 +96,6 @@ final class NodeView {
     void restore(EventBody.NodeState state) {
         last = state.last();
         version = state.version();
-        model = state.model();
         action = state.action();
         electionMillis = state.electionMillis();
         occupied = state.slab().occ();
@@ -132,7 +129,6 @@ final class NodeView {
                 applied,
                 last,
                 List.copyOf(misses),
-                model,
                 action,
                 slab,
                 stats);

@@ -91,7 +91,6 @@ class ClusterProjectionTest {
         apply(2, "leader", "\"id\":2,\"term\":7");
         apply(1, "leader", "\"id\":2,\"term\":7");
         apply(2, "commit", "\"index\":9,\"applied\":8,\"term\":7,\"role\":\"leader\"");
-        apply(2, "model", "\"id\":\"abc\",\"precision\":null,\"latency_us\":null");
         apply(2, "policy", "\"name\":\"ppo\",\"action\":\"lru\",\"reward\":0,\"fallback\":true");
         apply(2, "stats", "\"stats\":{\"a\":[1,{\"b\":null}]}");
         apply(2, "node-down", "\"id\":3,\"reason\":\"no message for 2 s\"");
@@ -102,10 +101,9 @@ class ClusterProjectionTest {
         assertEquals("leader", two.get("role"));
         assertEquals(9L, two.get("commit"));
         assertEquals(8L, two.get("applied"));
-        assertEquals("abc", two.get("model"));
         assertEquals("lru", two.get("action"));
         assertEquals(List.of(3L), two.get("misses"));
-        assertEquals(75L, two.get("last"));
+        assertEquals(74L, two.get("last"));
         assertTrue(text(projection).contains("\"stats\":{\"a\":[1,{\"b\":null}]}"));
 
         apply(2, "node-up", "\"id\":3,\"addr\":\"\",\"version\":\"\"");
@@ -173,7 +171,7 @@ class ClusterProjectionTest {
 
     @Test
     void restoresTheLastEventIdsAfterARestart() throws IOException {
-        apply(2, "model", "\"id\":\"abc\",\"precision\":null,\"latency_us\":null");
+        apply(2, "policy", "\"name\":\"ppo\",\"action\":\"lru\",\"reward\":0,\"fallback\":true");
         apply(2, "slab", "\"cells\":1,\"base\":0,\"occ\":[1],\"cls\":[64]");
         apply(3, "annotation", "\"text\":\"a\"");
         ClusterProjection next = new ClusterProjection(1, "0.1.0");
@@ -183,7 +181,7 @@ class ClusterProjectionTest {
         next.restore(new Event(1, 2, 75, new EventBody.Annotation("a")));
         assertEquals(75, next.view(2).last());
         next.members(projection.members());
-        assertTrue(text(next).contains("\"model\":\"abc\""));
+        assertTrue(text(next).contains("\"action\":\"lru\""));
         assertTrue(text(next).contains("{\"cells\":1,\"occ\":[1],\"cls\":[64]}"));
         assertNull(next.view(2).isUp());
     }

@@ -117,14 +117,6 @@ public sealed interface EventBody {
             int sample)
             implements EventBody {}
 
-    /** Another prediction model is active, or none if the id is empty. */
-    @JsonTypeName("model")
-    record Model(
-            String id,
-            @Measured double precision,
-            @JsonProperty("latency_us") @Measured double latencyMicros)
-            implements EventBody {}
-
     /** Another eviction policy is active. */
     @JsonTypeName("policy")
     record Policy(String name, String action, @Measured double reward, boolean fallback)
@@ -205,7 +197,6 @@ public sealed interface EventBody {
             long applied,
             long last,
             List<Integer> misses,
-            String model,
             String action,
             SlabCells slab,
             @JsonSetter(nulls = Nulls.SET) @Nullable ObjectNode stats) {}
