@@ -6,6 +6,7 @@ import io.neurocache.cluster.admin.AdminJson;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** The pages of the demo site. */
 final class Site {
     static final int VIDEO_BYTES = 20 << 20;
+
+    /** Two equal shops, so that a cache can treat them differently. Their products count from 1. */
+    static final String WARM_SHOP = "/shop/warm/";
+
+    static final String COLD_SHOP = "/shop/cold/";
+    static final int PRODUCTS = 40;
+
+    private static final String SHOP_CACHE_CONTROL = "public, max-age=4";
+    private static final Duration SHOP_DELAY = Duration.ofMillis(100);
 
     private static final int MAX_SLOW_MILLIS = 30_000;
     private static final String HTML = "text/html; charset=utf-8";
@@ -47,14 +57,29 @@ final class Site {
                 "/video.bin", new Page("application/octet-stream", "public, max-age=3600", video));
         pages.put("/short", Page.text("public, max-age=2", "fresh for two seconds\n"));
         pages.put("/private", Page.text("private, max-age=60", "for one reader only\n"));
+        for (int product = 1; product <= PRODUCTS; product++) {
+            addProduct(WARM_SHOP + product);
+            addProduct(COLD_SHOP + product);
+        }
+    }
+
+    private void addProduct(String path) throws IOException {
+        String html =
+                "<!doctype html><title>Product</title><img alt=\"\" src=\"" + path + ".svg\">\n";
+        pages.put(path, new Page(HTML, SHOP_CACHE_CONTROL, html.getBytes(StandardCharsets.UTF_8)));
+        pages.put(path + ".svg", new Page("image/svg+xml", SHOP_CACHE_CONTROL, read("/logo.svg")));
     }
 
     private void addFile(String path, String type, String cacheControl) throws IOException {
+        pages.put(path, new Page(type, cacheControl, read(path)));
+    }
+
+    private static byte[] read(String path) throws IOException {
         try (InputStream in = Site.class.getResourceAsStream("/demo" + path)) {
             if (in == null) {
                 throw new FileNotFoundException("missing resource: " + path);
             }
-            pages.put(path, new Page(type, cacheControl, in.readAllBytes()));
+            return in.readAllBytes();
         }
     }
 
@@ -65,6 +90,9 @@ final class Site {
                 new QueryStringDecoder(exchange.getRequestURI()).parameters();
         Page page = pages.get(path.equals("/") ? "/index.html" : path);
         if (page != null) {
+            if (path.startsWith("/shop/")) {
+                Thread.sleep(SHOP_DELAY);
+            }
             return page.reply(exchange);
         }
         return switch (path) {

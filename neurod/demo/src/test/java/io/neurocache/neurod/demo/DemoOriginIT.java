@@ -20,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,17 @@ final class DemoOriginIT {
         assertEquals(304, get(path, "If-Modified-Since", Page.LAST_MODIFIED_TEXT).statusCode());
         assertEquals(200, get(path, "If-None-Match", "\"another\"").statusCode());
         assertEquals(200, get(path, "If-Modified-Since", "yesterday").statusCode());
+    }
+
+    @Test
+    void withoutACacheVisitorsWaitForEveryResponse() throws Exception {
+        String url = "http://127.0.0.1:" + origin.port();
+        assertEquals(
+                List.of(
+                        "In 1 page views, visitors waited for the origin 2 times, and 2 times"
+                                + " without the agent.",
+                        "The origin got 2 requests instead of 2 (+0 %)."),
+                Visitors.compare(url, url, Duration.ofNanos(1)).lines().toList());
     }
 
     @Test

@@ -1,0 +1,134 @@
+package io.neurocache.neurod.demo;
+
+import io.neurocache.cluster.admin.AdminJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * Sends the same visitors, at the same moments, to the two shops of the demo site, of which only
+ * one is kept warm: {@code Visitors EDGE ORIGIN SECONDS}.
+ *
+ * <p>Nothing is estimated. Visitors count the responses that were no hits, and the origin counts
+ * its requests. A view is a product's page and then its picture. Views arrive at random, and the
+ * popularity of products follows Zipf's law. The edge must trust this program's {@code
+ * X-Forwarded-For}.
+ */
+public final class Visitors {
+    private static final double VIEWS_PER_SECOND = 20;
+    private static final int CLIENTS = 250;
+    private static final int TIMEOUT_MILLIS = 30_000;
+
+    private Visitors() {}
+
+    /** Runs the program. */
+    public static void main(String[] args)
+            throws IOException, InterruptedException, ExecutionException {
+        if (args.length != 3 || !args[2].matches("\\d{1,4}")) {
+            System.err.println("usage: Visitors EDGE ORIGIN SECONDS");
+            System.exit(2);
+        }
+        System.out.println(compare(args[0], args[1], Duration.ofSeconds(Long.parseLong(args[2]))));
+    }
+
+    /** Returns the result as text. */
+    static String compare(String edge, String origin, Duration time)
+            throws IOException, InterruptedException, ExecutionException {
+        Shop warm = new Shop(edge, Site.WARM_SHOP);
+        Shop cold = new Shop(edge, Site.COLD_SHOP);
+        RequestCounts.All before = originCounts(origin);
+        SplittableRandom random = new SplittableRandom(1);
+        List<Future<Integer>> warmViews = new ArrayList<>();
+        List<Future<Integer>> coldViews = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            long start = System.nanoTime();
+            for (long at = 0;
+                    at < time.toNanos();
+                    at += (long) (random.nextExponential() * 1e9 / VIEWS_PER_SECOND)) {
+                Thread.sleep(Duration.ofNanos(start + at - System.nanoTime()));
+                int product = (int) Math.pow(Site.PRODUCTS + 1, random.nextDouble());
+                String client = "198.51.100." + (1 + random.nextInt(CLIENTS));
+                warmViews.add(threads.submit(() -> warm.view(product, client)));
+                coldViews.add(threads.submit(() -> cold.view(product, client)));
+            }
+        }
+        RequestCounts.All after = originCounts(origin);
+        long with = warm.requestsIn(after) - warm.requestsIn(before);
+        long without = cold.requestsIn(after) - cold.requestsIn(before);
+        return String.format(
+                Locale.ROOT,
+                "In %d page views, visitors waited for the origin %d times, and %d times without"
+                        + " the agent.%nThe origin got %d requests instead of %d (%+.0f %%).",
+                warmViews.size(),
+                waits(warmViews),
+                waits(coldViews),
+                with,
+                without,
+                100.0 * (with - without) / Math.max(1, without));
+    }
+
+    private static int waits(List<Future<Integer>> views)
+            throws InterruptedException, ExecutionException {
+        int waits = 0;
+        for (Future<Integer> view : views) {
+            waits += view.get();
+        }
+        return waits;
+    }
+
+    private static RequestCounts.All originCounts(String origin) throws IOException {
+        try (InputStream in = open(origin + "/stats").getInputStream()) {
+            return AdminJson.read(
+                    new String(in.readAllBytes(), StandardCharsets.UTF_8), RequestCounts.All.class);
+        }
+    }
+
+    private static HttpURLConnection open(String url) throws IOException {
+        var connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        return connection;
+    }
+
+    /** One shop as visitors see it. */
+    private record Shop(String edge, String prefix) {
+
+        /** Returns the number of responses that the visitor waited for. */
+        int view(int product, String client) throws IOException {
+            String page = edge + prefix + product;
+            return get(page, edge + "/", client) + get(page + ".svg", page, client);
+        }
+
+        private static int get(String url, String referrer, String client) throws IOException {
+            HttpURLConnection connection = open(url);
+            connection.setRequestProperty("User-Agent", "Mozilla/5.0");
+            connection.setRequestProperty("Referer", referrer);
+            connection.setRequestProperty("X-Forwarded-For", client);
+            try (InputStream body = connection.getInputStream()) {
+                body.readAllBytes();
+            }
+            boolean isHit =
+                    String.valueOf(connection.getHeaderField("Cache-Status")).contains("; hit");
+            return isHit ? 0 : 1;
+        }
+
+        long requestsIn(RequestCounts.All counts) {
+            return counts.paths().entrySet().stream()
+                    .filter(path -> path.getKey().startsWith(prefix))
+                    .mapToLong(path -> path.getValue().requests())
+                    .sum();
+        }
+    }
+}
