@@ -27,6 +27,10 @@
       <groupId>io.neurocache</groupId>
       <artifactId>predict</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.neurocache</groupId>
+      <artifactId>gpt</artifactId>
+    </dependency>
     <!-- Only so that the dashboard is built before it is taken into the jar. -->
     <dependency>
       <groupId>io.neurocache</groupId>
@@ -165,6 +169,8 @@
             <configuration>
               <outputDirectory>${release.folder}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+              <!-- In lib/onnxruntime, for this platform only. -->
+              <excludeArtifactIds>onnxruntime</excludeArtifactIds>
               <!-- Brought in by Netty's native jars; neurod does not run there. -->
               <excludeClassifiers>windows-x86_64</excludeClassifiers>
             </configuration>

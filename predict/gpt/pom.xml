@@ -26,23 +26,132 @@
     </dependency>
   </dependencies>
 
+  <properties>
+    <!-- The directory of this platform in ONNX Runtime's jar. On other platforms nodes use the rule "rate". -->
+    <onnxruntime.platform>none</onnxruntime.platform>
+    <onnxruntime.folder>${release.folder}/lib/onnxruntime</onnxruntime.folder>
+  </properties>
+
+  <!-- ONNX Runtime's jar has 151 MB of libraries and debug files for four platforms, and unpacks a library at each
+       start. The release gets lib/onnxruntime instead: a jar of the classes, and the libraries of this platform. -->
   <build>
-    <!-- Without a version, so that a build replaces the jar of another version. -->
-    <finalName>gpt</finalName>
     <plugins>
-      <!-- The daemon takes the jars of lib/gpt if bin/add-part has put ONNX Runtime there. -->
+      <!-- Deleted first, because overwriting a library would crash a running node. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>empty-lib</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${onnxruntime.folder}</directory>
+                </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/onnxruntime</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <includeArtifactIds>onnxruntime</includeArtifactIds>
+          <overWriteReleases>true</overWriteReleases>
+        </configuration>
+        <executions>
+          <execution>
+            <id>onnxruntime-classes</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includes>**/*.class</includes>
+              <outputDirectory>${project.build.directory}/onnxruntime</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>onnxruntime-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includes>ai/onnxruntime/native/${onnxruntime.platform}/*.so,ai/onnxruntime/native/${onnxruntime.platform}/*.dylib,ThirdPartyNotices.txt</includes>
+              <outputDirectory>${onnxruntime.folder}</outputDirectory>
+              <fileMappers>
+                <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper />
+              </fileMappers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>default-jar</id>
+            <id>onnxruntime-jar</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
             <configuration>
-              <outputDirectory>${release.folder}/lib/gpt</outputDirectory>
+              <classifier>onnxruntime</classifier>
+              <classesDirectory>${project.build.directory}/onnxruntime</classesDirectory>
+              <outputDirectory>${onnxruntime.folder}</outputDirectory>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>onnxruntime-linux-x64</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <properties>
+        <onnxruntime.platform>linux-x64</onnxruntime.platform>
+      </properties>
+    </profile>
+    <profile>
+      <id>onnxruntime-linux-aarch64</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <onnxruntime.platform>linux-aarch64</onnxruntime.platform>
+      </properties>
+    </profile>
+    <profile>
+      <id>onnxruntime-osx-aarch64</id>
+      <activation>
+        <os>
+          <family>mac</family>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <onnxruntime.platform>osx-aarch64</onnxruntime.platform>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -87,6 +87,8 @@
             <configuration>
               <outputDirectory>${release.folder}/lib/replay</outputDirectory>
               <includeScope>runtime</includeScope>
+              <!-- In lib/onnxruntime, for this platform only. -->
+              <excludeArtifactIds>onnxruntime</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

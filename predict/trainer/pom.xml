@@ -96,6 +96,8 @@
             <configuration>
               <outputDirectory>${release.folder}/lib/trainer</outputDirectory>
               <includeScope>runtime</includeScope>
+              <!-- In lib/onnxruntime, for this platform only. -->
+              <excludeArtifactIds>onnxruntime</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

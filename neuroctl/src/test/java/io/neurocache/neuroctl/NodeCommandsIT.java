@@ -456,6 +456,18 @@ class NodeCommandsIT {
     }
 
     @Test
+    void modelsAreStoredInTheClusterUnlessTheyAreHuge() throws IOException {
+        Path file = Files.writeString(folder.resolve("own.model"), "weights");
+        assertEquals(0, run("predict", "activate", file.toString()), err::toString);
+        KvRequest.Put put = (KvRequest.Put) raft.requests().getLast();
+        assertEquals(ByteString.utf8("neurocache/model"), put.key());
+        assertEquals(ByteString.utf8("weights"), put.value());
+        Files.write(file, new byte[(1 << 20) + 1]);
+        assertEquals(1, run("predict", "activate", file.toString()));
+        assertEquals(put, raft.requests().getLast());
+    }
+
+    @Test
     void theLastLinesOfTheLogsArePrinted() {
         pages.put("/admin/logs", "{\"last\":4,\"lines\":[\"2 b\",\"1 a\",\"3 c\"]}");
         assertEquals(0, run("logs", "-n2", "--level", "warn"), err::toString);

@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import io.neurocache.base.Version;
+import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
@@ -30,6 +31,7 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.metrics.NodeMetrics;
+import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
 import io.neurocache.raft.store.StorageException;
@@ -73,7 +75,7 @@ final class Node implements AutoCloseable {
     final RaftCluster cluster;
     final CertificateManager certificateManager;
     final ClusterConfig clusterConfig;
-    final ClusterTokens tokens;
+
     final OperatorHandler operators;
     final NodeEvents events;
     final NodeMetrics metrics;
@@ -86,6 +88,8 @@ final class Node implements AutoCloseable {
     private final Path configured;
 
     private final Settings settings;
+    private final ClusterTokens tokens;
+    private final Models models = new Models();
     private final EvictionManager eviction;
     private final EdgeMembership membership;
     private final Closers parts = new Closers();
@@ -151,6 +155,7 @@ final class Node implements AutoCloseable {
             open.add("certificate manager", certificateManager::close);
             awaitLease();
 
+            open.add("models", models::close);
             PredictionService prediction = startPrediction(data, requests);
             open.add("prediction", prediction::close);
 
@@ -161,6 +166,7 @@ final class Node implements AutoCloseable {
                                     raft,
                                     cluster,
                                     prediction,
+                                    models,
                                     eviction,
                                     certificateManager,
                                     events,
@@ -261,6 +267,12 @@ final class Node implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Reads the tokens and the models of the cluster. Does not block. */
+    void refreshShared() {
+        tokens.refresh();
+        raft.readValue(ModelNames.ACTIVE_KEY, found -> found.ifPresent(models::activate));
     }
 
     private void purged(long index, Purge purge, int found) {

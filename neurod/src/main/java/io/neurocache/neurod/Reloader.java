@@ -85,10 +85,10 @@ final class Reloader {
         this.origins = settings.origins();
         this.certificates = certificates;
         gate.follow(() -> {
-            node.tokens.refresh();
+            node.refreshShared();
             onChange.run();
         });
-        node.tokens.refresh();
+        node.refreshShared();
         node.operators.reloads().watch(onChange);
     }
 

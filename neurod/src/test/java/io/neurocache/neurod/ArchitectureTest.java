@@ -96,6 +96,7 @@ class ArchitectureTest {
                     "io.neurocache.neurod.cluster",
                     "io.neurocache.neurod.accesslog",
                     "io.neurocache.neurod.acme",
+                    "io.neurocache.neurod.models",
                     "io.neurocache.neurod.eviction",
                     "io.neurocache.neurod.prediction",
                     "io.neurocache.neurod.events.journal",

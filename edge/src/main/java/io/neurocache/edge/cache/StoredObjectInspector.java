@@ -126,18 +126,6 @@ public final class StoredObjectInspector implements CacheInspector {
     }
 
     @Override
-    public byte @Nullable [] body(String name, int maxBytes) {
-        return cache.read(
-                acquire(name),
-                (handle, head) ->
-                        isFresh(name, head)
-                                        && store.bodyLength(handle) <= maxBytes
-                                        && store.verify(handle)
-                                ? start(handle, maxBytes)
-                                : null);
-    }
-
-    @Override
     public @Nullable TextBody text(
             String name, int id, int maxBytes, Predicate<String> isWantedType) {
         long byId = store.slab().acquireById(id);

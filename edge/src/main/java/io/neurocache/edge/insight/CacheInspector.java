@@ -48,11 +48,6 @@ public interface CacheInspector {
     void touch(String name);
 
     /**
-     * Returns the body of a fresh object; null if it is not cached or it is longer than the limit.
-     */
-    byte @Nullable [] body(String name, int maxBytes);
-
-    /**
      * Returns the beginning of a stored object if its Content-Type is wanted.
      *
      * @param id in the slab, as reported to an observer

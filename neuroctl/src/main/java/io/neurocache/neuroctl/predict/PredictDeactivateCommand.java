@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "predict deactivate",
-        header = "Deactivate the trained model; nodes keep predicting by online learning.",
+        header = "Return to the shipped models on all nodes.",
         footer = "neuroctl predict deactivate")
 public final class PredictDeactivateCommand implements Action {
     @Override

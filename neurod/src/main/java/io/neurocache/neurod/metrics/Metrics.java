@@ -47,6 +47,7 @@ final class Metrics {
         storage(section("storage"));
         prefetching(section("predict"));
         learning(section("predict"));
+        models(section("predict"));
         eviction(section("predict"));
         tlsAndEvents(new Section(all, "tls", PREFIX), section("wire"));
         process(new Section(all, "process", PREFIX), section("process"));
@@ -323,6 +324,21 @@ final class Metrics {
                 "inference_seconds{quantile}",
                 "Time to learn from a response and rank the next objects, off the hit path.",
                 s -> Sample.quantiles(s.prediction.steps(), 1e-3));
+    }
+
+    private static void models(Section predict) {
+        predict.json(
+                "model",
+                "What values objects: shipped, rate, or the name of activated models.",
+                s -> s.parts.models().name());
+        predict.json(
+                "model_problem",
+                "Why the wanted models are not used; empty if they are.",
+                s -> s.parts.models().problem());
+        predict.counter(
+                "forecasts",
+                "Objects that the models have valued.",
+                s -> s.parts.models().forecasts());
     }
 
     private static void eviction(Section predict) {

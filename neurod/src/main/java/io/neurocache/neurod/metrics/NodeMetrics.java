@@ -13,6 +13,7 @@ import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.health.ClusterCheck;
 import io.neurocache.neurod.health.HealthMonitor;
 import io.neurocache.neurod.health.NodeCheck;
+import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
@@ -38,6 +39,7 @@ public final class NodeMetrics implements AutoCloseable {
             ClusterServer raft,
             Cluster cluster,
             PredictionService prediction,
+            Models models,
             EvictionManager eviction,
             CertificateManager certificates,
             NodeEvents events,

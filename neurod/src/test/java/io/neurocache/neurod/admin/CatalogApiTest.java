@@ -95,11 +95,6 @@ class CatalogApiTest {
         public void touch(String asked) {}
 
         @Override
-        public byte @Nullable [] body(String asked, int maxBytes) {
-            return null;
-        }
-
-        @Override
         public @Nullable TextBody text(
                 String asked, int id, int maxBytes, Predicate<String> isWantedType) {
             return null;

@@ -60,7 +60,7 @@ final class PackagedNeurod {
     }
 
     private static String classPath() {
-        return jars("lib").stream()
+        return Stream.concat(jars("lib").stream(), jars("lib/onnxruntime").stream())
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
     }

@@ -33,10 +33,15 @@ class PackagedNeurodIT {
     }
 
     @Test
-    void theDaemonLoadsNeitherReplayNorGpt() throws IOException {
-        String parts =
-                "io/neurocache/predict/(gpt|onnx|replay|trace|evaluation)/.+"
-                        + "|ai/onnxruntime/.+|com/github/benmanes/.+";
+    void theDaemonDoesNotLoadReplay() throws IOException {
+        String parts = "io/neurocache/predict/(replay|trace|evaluation)/.+|com/github/benmanes/.+";
         assertEquals(List.of(), files("lib", parts));
+    }
+
+    @Test
+    void noJarHasTheLibrariesOfOnnxRuntime() throws IOException {
+        assertEquals(List.of(), files("lib", "ai/onnxruntime/.+"));
+        assertEquals(List.of(), files("lib/onnxruntime", "ai/onnxruntime/native/.+"));
+        assertFalse(files("lib/onnxruntime", "ai/onnxruntime/OrtSession.class").isEmpty());
     }
 }

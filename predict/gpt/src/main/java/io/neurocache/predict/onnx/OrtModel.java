@@ -3,7 +3,6 @@ package io.neurocache.predict.onnx;
 import ai.onnxruntime.OnnxTensor;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
-import ai.onnxruntime.OrtLoggingLevel;
 import ai.onnxruntime.OrtSession;
 import io.neurocache.predict.model.ModelException;
 import java.io.UncheckedIOException;
@@ -13,7 +12,6 @@ import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A network loaded by ONNX Runtime. It runs on the caller's thread only, does not spin, and uses no
@@ -39,7 +37,7 @@ public final class OrtModel implements AutoCloseable {
      */
     public static OrtModel load(byte[] onnx) throws ModelException {
         try {
-            OrtEnvironment environment = Shared.environment();
+            OrtEnvironment environment = OrtLibrary.environment();
             try (OrtSession.SessionOptions options = options()) {
                 return new OrtModel(environment, environment.createSession(onnx, options));
             }
@@ -47,21 +45,6 @@ public final class OrtModel implements AutoCloseable {
             throw new ModelException("ONNX Runtime rejected the model: " + e.getMessage(), e);
         } catch (LinkageError e) {
             throw new ModelException("ONNX Runtime is not available on this platform: " + e, e);
-        }
-    }
-
-    /** The process-wide environment; requesting it again with a log level causes a warning. */
-    private static final class Shared {
-        private static @Nullable OrtEnvironment environment;
-
-        static synchronized OrtEnvironment environment() throws OrtException {
-            OrtEnvironment known = environment;
-            if (known == null) {
-                known = OrtEnvironment.getEnvironment(OrtLoggingLevel.ORT_LOGGING_LEVEL_ERROR);
-                known.setTelemetry(false);
-                environment = known;
-            }
-            return known;
         }
     }
 
