@@ -220,6 +220,20 @@
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
+        <!-- Only so that its jars are there before a test runs it. -->
+        <dependency>
+          <groupId>io.neurocache</groupId>
+          <artifactId>replay</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
     </profile>
     <!-- The archive people download: ./mvnw -Prelease package, neurod/target/neurocache-VERSION.tar.gz -->

@@ -69,12 +69,28 @@ final class Body {
     /** Appends all remaining bytes; returns false if the slab is full. */
     boolean append(ByteBuffer source) {
         while (source.hasRemaining()) {
-            if ((runs.count() == 0 || usedOfLast == runs.lastLength()) && !grow()) {
+            if (!findSpace()) {
                 return false;
             }
             fill(source);
         }
         return true;
+    }
+
+    /** Like {@link #append}, but leaves the slots as they are. */
+    boolean skip(long bytes) {
+        long end = written + bytes;
+        while (written < end && findSpace()) {
+            int n = (int) Math.min(end - written, runs.lastLength() - usedOfLast);
+            usedOfLast += n;
+            long total = written + n;
+            written = total;
+        }
+        return written == end;
+    }
+
+    private boolean findSpace() {
+        return (runs.count() > 0 && usedOfLast < runs.lastLength()) || grow();
     }
 
     private void fill(ByteBuffer source) {

@@ -11,7 +11,10 @@ package io.neurocache.slab;
  */
 final class EvictingAllocator {
     private static final int MAX_EVICTIONS = 64;
-    private static final int MIN_EVICTIONS = 4;
+
+    /** A drain removes objects whatever they are worth, so the policy gets many tries first. */
+    private static final int MIN_EVICTIONS = 32;
+
     private static final int MAX_DRAINS = 8;
     private static final int PLENTY_DIVISOR = 16;
 

@@ -40,7 +40,7 @@ final class Geometry {
         pageShift = Integer.numberOfTrailingZeros(pageBytes);
         sizeBytes = wantedBytes & -pageBytes;
         pages = Math.toIntExact(sizeBytes >>> pageShift);
-        classes = new SizeClasses(pageBytes);
+        classes = new SizeClasses(pageBytes, pages);
         pageTable = SUPERBLOCK_BYTES;
         occupancy = align(pageTable + (long) pages * PAGE_ENTRY_BYTES, BUCKET_BYTES);
         occupancyBytes = pageBytes / SizeClasses.MIN_SLOT_BYTES / Byte.SIZE;
@@ -76,7 +76,7 @@ final class Geometry {
 
     /** Returns the maximum length of a body: a quarter of the slab. */
     long maxBodyBytes() {
-        return sizeBytes / 4;
+        return SlabConfig.maxBodyBytes(sizeBytes);
     }
 
     /**

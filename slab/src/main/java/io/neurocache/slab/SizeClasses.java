@@ -8,10 +8,11 @@ import java.util.Arrays;
  *
  * <p>A page of class c is divided into equal slots. The <em>fine</em> classes range from 128 bytes
  * to an eighth of a page. They are so close together that an object in its smallest possible slot
- * wastes at most 12.5 % of its share of the page, including the unused end of the page. The three
- * <em>extent</em> classes (a quarter, a half and a whole page) are too coarse for that, so a body
- * uses them only for parts that fill them completely. A slot always has the smallest class that
- * fits its bytes, so recovery can derive the class from the length.
+ * wastes at most 12.5 % of its share of the page, including the unused end of the page. Each class
+ * keeps a partly used page, so a slab with few pages has half as many classes, which waste at most
+ * 25 %. The three <em>extent</em> classes (a quarter, a half and a whole page) are too coarse for
+ * that, so a body uses them only for parts that fill them completely. A slot always has the
+ * smallest class that fits its bytes, so recovery can derive the class from the length.
  *
  * <p>Every slot starts with {@link #SLOT_HEADER_BYTES} that name its owner. Immutable; safe from
  * any thread.
@@ -38,6 +39,10 @@ final class SizeClasses {
     /** The minimum part of a slot's share of its page that the next smaller class must reach. */
     private static final double MIN_FILL = 0.875;
 
+    /** The same below {@link #FEW_PAGES}. Otherwise unused slots took a fifth of 8 MiB. */
+    private static final double SMALL_SLAB_FILL = 0.75;
+
+    private static final int FEW_PAGES = 1024;
     private static final int GRANULE_SHIFT = 4;
 
     private final int[] slotBytes;
@@ -45,7 +50,8 @@ final class SizeClasses {
     private final int largestFine;
     private final byte[] classOfGranules;
 
-    SizeClasses(int pageBytes) {
+    SizeClasses(int pageBytes, int pages) {
+        double fill = pages < FEW_PAGES ? SMALL_SLAB_FILL : MIN_FILL;
         int[] sizes = new int[128];
         int count = 0;
         for (int divisor = 1; divisor < FINE_SLOTS_PER_PAGE; divisor *= 2) {
@@ -58,7 +64,7 @@ final class SizeClasses {
             if (slot == MIN_SLOT_BYTES) {
                 break;
             }
-            n = nextDivisor(pageBytes, n);
+            n = nextDivisor(pageBytes, n, fill);
         }
         int classes = FIRST_DATA + count;
         slotBytes = new int[classes];
@@ -75,11 +81,11 @@ final class SizeClasses {
     }
 
     /**
-     * Returns the highest number of slots whose size is at least {@link #MIN_FILL} of the share of
-     * the next larger size.
+     * Returns the highest number of slots whose size is at least a part of the share of the next
+     * larger size.
      */
-    private static int nextDivisor(int pageBytes, int n) {
-        double least = MIN_FILL * pageBytes / n;
+    private static int nextDivisor(int pageBytes, int n, double fill) {
+        double least = fill * pageBytes / n;
         int next = n + 1;
         while (slotSize(pageBytes, next + 1) >= Math.max(least, MIN_SLOT_BYTES)
                 && slotSize(pageBytes, next) > MIN_SLOT_BYTES) {
@@ -125,7 +131,7 @@ final class SizeClasses {
         return slotBytes[sizeClass] - SLOT_HEADER_BYTES;
     }
 
-    /** Returns the largest class with steps of at most 12.5 %. */
+    /** Returns the largest fine class. */
     int largestFine() {
         return largestFine;
     }

@@ -94,8 +94,25 @@ public final class Slab implements AutoCloseable {
     static Slab open(
             SlabConfig config, Reclaimer reclaimer, Function<MemorySegment, MappedMemory> memoryOf)
             throws IOException {
+        return open(SlabFile.open(config.file()), config, reclaimer, memoryOf);
+    }
+
+    /**
+     * Creates an empty slab that ends with the process, for simulations. It takes no disk space,
+     * and memory only where it is written, see {@link SlabWriter#skip}.
+     */
+    public static Slab temporary(long sizeBytes, Reclaimer reclaimer) throws IOException {
+        SlabFile file = SlabFile.temporary();
+        return open(file, SlabConfig.of(file.path(), sizeBytes), reclaimer, MappedMemory::new);
+    }
+
+    private static Slab open(
+            SlabFile file,
+            SlabConfig config,
+            Reclaimer reclaimer,
+            Function<MemorySegment, MappedMemory> memoryOf)
+            throws IOException {
         Geometry geometry = Geometry.of(config.sizeBytes());
-        SlabFile file = SlabFile.open(config.file());
         Slab slab = null;
         try {
             slab = new Slab(file, file.map(geometry, memoryOf), config, reclaimer);

@@ -46,6 +46,11 @@ public record SlabConfig(
                 verifyInterval.toSeconds());
     }
 
+    /** Returns the maximum length of a body in a slab of some size. */
+    public static long maxBodyBytes(long sizeBytes) {
+        return sizeBytes / 4;
+    }
+
     /** Returns a configuration with the default verify interval and the system clock. */
     public static SlabConfig of(Path file, long sizeBytes) {
         return new SlabConfig(

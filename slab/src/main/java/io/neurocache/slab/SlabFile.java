@@ -27,12 +27,19 @@ final class SlabFile implements AutoCloseable {
     private final FileChannel lockChannel;
     private final FileChannel channel;
     private final boolean created;
+    private final MapMode mode;
 
     // It lives as long as the slab, which closes this file.
     @SuppressWarnings("MustBeClosedChecker")
     private final Arena arena = Arena.ofShared();
 
-    private SlabFile(Path path, FileChannel lockChannel, FileChannel channel, boolean created) {
+    private SlabFile(
+            Path path,
+            FileChannel lockChannel,
+            FileChannel channel,
+            boolean created,
+            MapMode mode) {
+        this.mode = mode;
         this.path = path;
         this.lockChannel = lockChannel;
         this.channel = channel;
@@ -60,7 +67,7 @@ final class SlabFile implements AutoCloseable {
                                 StandardOpenOption.READ,
                                 StandardOpenOption.WRITE,
                                 StandardOpenOption.CREATE);
-                return new SlabFile(absolute, lock, channel, created);
+                return new SlabFile(absolute, lock, channel, created, MapMode.READ_WRITE);
             } catch (IOException e) {
                 lock.close();
                 throw e;
@@ -68,6 +75,18 @@ final class SlabFile implements AutoCloseable {
         } catch (AccessDeniedException e) {
             throw new SlabException("no permission to read and write the slab file " + absolute, e);
         }
+    }
+
+    /** Creates a file that is deleted when it is closed. Its mapping is never written back. */
+    static SlabFile temporary() throws IOException {
+        Path path = Files.createTempFile("neurocache-", ".slab");
+        FileChannel channel =
+                FileChannel.open(
+                        path,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE);
+        return new SlabFile(path, channel, channel, true, MapMode.PRIVATE);
     }
 
     /**
@@ -90,9 +109,10 @@ final class SlabFile implements AutoCloseable {
                     RecoveryReport.empty(
                             reason.isEmpty() ? Outcome.CREATED : Outcome.RECREATED, reason);
         }
-        allocate(geometry.sizeBytes);
-        MappedMemory memory =
-                memoryOf.apply(channel.map(MapMode.READ_WRITE, 0, geometry.sizeBytes, arena));
+        if (mode.equals(MapMode.READ_WRITE)) {
+            allocate(geometry.sizeBytes);
+        }
+        MappedMemory memory = memoryOf.apply(channel.map(mode, 0, geometry.sizeBytes, arena));
         Reading.Valid superblock =
                 found instanceof Reading.Valid valid ? valid : Superblock.create(memory, geometry);
         return new Mapped(new ObjectStore(memory, geometry, superblock), report);

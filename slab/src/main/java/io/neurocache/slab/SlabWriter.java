@@ -122,6 +122,21 @@ public final class SlabWriter {
         return WriteResult.OK;
     }
 
+    /**
+     * Takes the slots for the next bytes without writing them, for simulations. The body must never
+     * be read or verified.
+     *
+     * @return false if the body is too large or the slab is full; then only abort is possible
+     */
+    public boolean skip(long bytes) {
+        Check.state(phase == Phase.WRITING, "the writer has ended, or a write was rejected");
+        Check.argument(bytes >= 0 && bytes <= expected - body.written(), "bytes to skip", bytes);
+        if (expected > store.geometry.maxBodyBytes() || !body.skip(bytes)) {
+            phase = Phase.REFUSED;
+        }
+        return phase == Phase.WRITING;
+    }
+
     /** Returns the number of bytes written so far. All of them can be read through the extents. */
     public long written() {
         return body.written();

@@ -118,7 +118,7 @@ class InterleavingTest {
 
     @Test
     void slotFreedDuringAHintWithdrawalIsFound() {
-        int sizeClass = SizeClasses.FIRST_DATA + 20;
+        int sizeClass = SizeClasses.FIRST_DATA + 10;
         List<Long> slots = new ArrayList<>();
         int perPage = store.geometry.classes.slots(sizeClass);
         for (int i = 1; i < perPage; i++) {

@@ -17,7 +17,7 @@ class SizeClassesTest {
     @ValueSource(
             ints = {64 * KIB, 128 * KIB, 256 * KIB, 512 * KIB, 1024 * KIB, 2048 * KIB, 4096 * KIB})
     void noObjectInAFineSlotWastesMoreThanAnEighthOfItsShareOfThePage(int pageBytes) {
-        SizeClasses classes = new SizeClasses(pageBytes);
+        SizeClasses classes = new SizeClasses(pageBytes, 2048);
         double worst = 0;
         for (int n = SMALLEST_FITTING; n <= classes.capacity(classes.largestFine()); n++) {
             int sizeClass = classes.classFor(n);
@@ -31,7 +31,7 @@ class SizeClassesTest {
     @ParameterizedTest
     @ValueSource(ints = {64 * KIB, 256 * KIB, 4096 * KIB})
     void aSlotHasTheSmallestClassThatHoldsItsBytes(int pageBytes) {
-        SizeClasses classes = new SizeClasses(pageBytes);
+        SizeClasses classes = new SizeClasses(pageBytes, 2048);
         for (int n = 0; n <= classes.capacity(classes.wholePage()); n++) {
             int sizeClass = classes.classFor(n);
             assertTrue(classes.capacity(sizeClass) >= n);
@@ -40,8 +40,14 @@ class SizeClassesTest {
     }
 
     @Test
+    void partlyUsedPagesCannotTakeMuchOfTheSmallestSlab() {
+        Geometry geometry = Geometry.of(SlabConfig.MIN_SIZE_BYTES);
+        assertTrue(geometry.classes.count() < geometry.pages / 5, geometry.classes.toString());
+    }
+
+    @Test
     void anExtentThatFillsAClassHasThatClass() {
-        SizeClasses classes = new SizeClasses(512 * KIB);
+        SizeClasses classes = new SizeClasses(512 * KIB, 2048);
         for (int c = SizeClasses.FIRST_DATA; c < classes.count(); c++) {
             assertEquals(c, classes.classFor(classes.capacity(c)));
             assertEquals(c, classes.largestFilledBy(classes.capacity(c)));

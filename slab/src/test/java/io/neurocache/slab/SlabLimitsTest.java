@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The behavior at the limits. */
 class SlabLimitsTest {
@@ -70,10 +72,11 @@ class SlabLimitsTest {
      * Headers and extent tables are counted separately, because they are metadata and not wasted
      * space.
      */
-    @Test
-    void noObjectWastesMoreThanAnEighthOfItsSlots() throws IOException {
-        try (Slab slab = TestSlab.open(file())) {
-            ByteBuffer source = ByteBuffer.allocate((int) slab.maxBodyBytes());
+    @ParameterizedTest
+    @CsvSource({"8388608, 4", "67108864, 8"})
+    void noObjectWastesMoreThanAPartOfItsSlots(long slabBytes, int part) throws IOException {
+        try (Slab slab = Slab.temporary(slabBytes, Reclaimer.NEVER)) {
+            ByteBuffer source = ByteBuffer.allocate(2 << 20);
             for (int length = 0; length <= source.capacity(); length += 1 + length / 50) {
                 for (boolean known : new boolean[] {true, false}) {
                     byte[] meta = new byte[300];
@@ -84,7 +87,7 @@ class SlabLimitsTest {
                     source.clear().limit(length);
                     assertEquals(WriteResult.OK, writer.write(source));
                     long handle = known ? writer.commit() : writer.commit(meta);
-                    checkWaste(slab, handle, length + 301L);
+                    checkWaste(slab, handle, length + 301L, part);
                     slab.release(handle);
                     assertTrue(slab.remove(bytes("k")));
                 }
@@ -92,13 +95,13 @@ class SlabLimitsTest {
         }
     }
 
-    private static void checkWaste(Slab slab, long handle, long payload) {
+    private static void checkWaste(Slab slab, long handle, long payload, int part) {
         int extents = slab.isInline(handle) ? 0 : slab.extentCount(handle);
         long slots = slab.slotBytes(handle) - Descriptors.BYTES;
         long headers =
                 (1L + extents) * SizeClasses.SLOT_HEADER_BYTES + HeadSlots.tableBytes(extents);
         long waste = slots - payload - headers;
-        assertTrue(waste <= slots / 8, "waste " + waste + " of " + slots + " for " + payload);
+        assertTrue(waste <= slots / part, "waste " + waste + " of " + slots + " for " + payload);
     }
 
     @Test

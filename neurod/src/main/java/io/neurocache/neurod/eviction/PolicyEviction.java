@@ -8,6 +8,7 @@ import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.SlabPolicy;
 import io.neurocache.predict.eviction.ValueTables;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -37,18 +38,15 @@ public final class PolicyEviction implements EvictionPolicy {
 
     // Guarded by the lock.
     private final Policy policy;
-    private final DenseIds ids;
+    private final SlabPolicy inSlab;
     private final OriginWeights originWeights;
-    private final CapacityEstimator capacityEstimator;
-    private long usedBytes;
 
     /**
      * Creates the adapter for an empty policy, which must not be used elsewhere.
      *
      * @param objective that the policy was created for
      * @param originWeights with the weights that the policy was created with
-     * @param slabBytes the size of the slab; {@link CapacityEstimator} finds out how much of it can
-     *     hold objects
+     * @param slabBytes the size of the slab
      */
     public PolicyEviction(
             ObjectWords words,
@@ -60,9 +58,7 @@ public final class PolicyEviction implements EvictionPolicy {
         this.objective = objective;
         this.policy = policy;
         this.originWeights = originWeights;
-        this.ids = new DenseIds(slabBytes);
-        this.capacityEstimator = new CapacityEstimator(slabBytes);
-        policy.setCapacity(capacityEstimator.objectBytes());
+        this.inSlab = new SlabPolicy(policy, slabBytes);
     }
 
     @Override
@@ -70,10 +66,7 @@ public final class PolicyEviction implements EvictionPolicy {
         lock.lock();
         try {
             readBuffer.drain(hitConsumer);
-            if (capacityEstimator.admitted(bytes)) {
-                policy.setCapacity(capacityEstimator.objectBytes());
-            }
-            return policy.admit(
+            return inSlab.admit(
                     keyHash,
                     bytes,
                     objective.missCost(fetchNanos, cost.priceOfMillionFetches(bytes)),
@@ -91,8 +84,7 @@ public final class PolicyEviction implements EvictionPolicy {
             remove(id);
             words.word(id, BYTES, bytes);
             words.word(id, MEMBER, member);
-            usedBytes += bytes;
-            policy.added(ids.allocate(id), keyHash, bytes);
+            inSlab.added(id, keyHash, bytes);
         } finally {
             lock.unlock();
         }
@@ -111,7 +103,7 @@ public final class PolicyEviction implements EvictionPolicy {
 
     private void applyHit(int id) {
         if (isMember(id)) {
-            policy.hit(ids.of(id));
+            inSlab.hit(id);
         }
     }
 
@@ -129,9 +121,7 @@ public final class PolicyEviction implements EvictionPolicy {
     private void remove(int id) {
         if (isMember(id)) {
             words.word(id, MEMBER, 0);
-            usedBytes -= words.word(id, BYTES);
-            policy.removed(ids.of(id));
-            ids.release(id);
+            inSlab.removed(id, words.word(id, BYTES));
         }
     }
 
@@ -140,10 +130,7 @@ public final class PolicyEviction implements EvictionPolicy {
         lock.lock();
         try {
             readBuffer.drain(hitConsumer);
-            if (capacityEstimator.slabFull(usedBytes)) {
-                policy.setCapacity(capacityEstimator.objectBytes());
-            }
-            return nextVictim();
+            return inSlab.victim();
         } finally {
             lock.unlock();
         }
@@ -153,15 +140,10 @@ public final class PolicyEviction implements EvictionPolicy {
     public int surplus(long bytes) {
         lock.lock();
         try {
-            return usedBytes + bytes > capacityEstimator.objectBytes() ? nextVictim() : NONE;
+            return inSlab.surplus(bytes);
         } finally {
             lock.unlock();
         }
-    }
-
-    private int nextVictim() {
-        int number = policy.victim();
-        return number == Policy.NONE ? NONE : ids.slabId(number);
     }
 
     /** Returns the comparison with the fixed policies, if the policy is guarded by them. */

@@ -56,8 +56,7 @@ final class Answer {
     /** Returns the first of the cheapest results; references count only if there are no others. */
     private static ReplayRow cheapest(List<ReplayRow> rows) {
         Comparator<ReplayRow> byPrice =
-                Comparator.comparing(
-                                (ReplayRow row) -> !(row.policy() instanceof ReplayPolicy.Ours))
+                Comparator.comparing((ReplayRow row) -> row.policy().isReference())
                         .thenComparingDouble(ReplayRow::monthlyCost);
         return rows.stream().min(byPrice).orElseThrow();
     }
@@ -170,11 +169,16 @@ final class Answer {
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>();
-        notes.add(
-                format(
-                        "%.1f %% of the requests were the first for their object, which no cache"
-                                + " serves.",
-                        100.0 * trace.keys() / trace.sampling() / trace.allRequests()));
+        notes.add(misses());
+        if (options.lifetime().budget() > 0) {
+            notes.add(
+                    format(
+                            "Origins got %,d requests, of which %,d kept objects warm. Compare with"
+                                    + " --prefetch-budget 0.",
+                            best.originRequests(),
+                            best.originRequests()
+                                    - Math.round((1 - best.objectHit()) * trace.allRequests())));
+        }
         notes.add(warmUp());
         if (trace.sampling() < 1) {
             notes.add(
@@ -194,7 +198,11 @@ final class Answer {
                     "learned does not consider prices here. If you pay for traffic, try --objective"
                             + " money.");
         }
-        notes.add("Assumed: all these responses may be cached, and none changes.");
+        notes.add(
+                "Assumed: all these responses may be cached, and none changes."
+                        + (options.lifetime().expires()
+                                ? ""
+                                : " If they expire, add their lifetime: --ttl 10m."));
         if (trace.sized() && Double.isNaN(best.monthlyCost())) {
             notes.add("Costs need a log of at least an hour.");
         } else if (trace.sized()) {
@@ -208,6 +216,22 @@ final class Answer {
                             prices.cache(), prices.gb(), prices.millionRequests()));
         }
         return notes;
+    }
+
+    private String misses() {
+        List<String> causes = new ArrayList<>();
+        best.misses()
+                .forEach((miss, share) -> {
+                    if (share > 0) {
+                        causes.add(
+                                format(
+                                        "%.1f %%%s %s",
+                                        100 * share,
+                                        causes.isEmpty() ? " of the requests were" : "",
+                                        miss.description()));
+                    }
+                });
+        return "Misses of " + best.policy().label() + ": " + String.join(", ", causes) + '.';
     }
 
     /** Says how long the recommended cache had to fill, because it starts empty. */

@@ -21,13 +21,17 @@ final class BeladySimulation implements Simulation {
     /** The cached objects, each as the number of its next request. */
     private final NavigableSet<Integer> cached = new TreeSet<>();
 
+    /** By key: the number of its next request. */
+    private final int[] nextOf;
+
     private long used;
     private int now = -1;
 
-    BeladySimulation(Trace trace, int[] nextUses, long capacity) {
+    BeladySimulation(Trace trace, long capacity) {
         this.trace = trace;
-        this.nextUses = nextUses;
+        this.nextUses = nextUses(trace);
         this.capacity = capacity;
+        this.nextOf = new int[trace.keys()];
     }
 
     /** Returns, for each request of a trace, the next request for the same key. */
@@ -45,6 +49,7 @@ final class BeladySimulation implements Simulation {
     @Override
     public boolean request(int key) {
         int next = nextUses[++now];
+        nextOf[key] = next;
         boolean isHit = cached.remove(now);
         used -= isHit ? trace.size(key) : 0;
         if (next != NEVER && trace.size(key) <= capacity) {
@@ -55,5 +60,10 @@ final class BeladySimulation implements Simulation {
             used -= trace.size(trace.key(cached.removeLast()));
         }
         return isHit;
+    }
+
+    @Override
+    public boolean holds(int key) {
+        return cached.contains(nextOf[key]);
     }
 }

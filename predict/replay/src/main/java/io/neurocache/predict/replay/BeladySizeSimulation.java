@@ -32,9 +32,9 @@ final class BeladySizeSimulation implements Simulation {
     private long used;
     private int now = -1;
 
-    BeladySizeSimulation(Trace trace, int[] nextUses, long capacity, long seed) {
+    BeladySizeSimulation(Trace trace, long capacity, long seed) {
         this.trace = trace;
-        this.nextUses = nextUses;
+        this.nextUses = BeladySimulation.nextUses(trace);
         this.capacity = capacity;
         random = new SplittableRandom(seed);
         nextOf = new int[trace.keys()];
@@ -55,6 +55,11 @@ final class BeladySizeSimulation implements Simulation {
             store(key);
         }
         return hit;
+    }
+
+    @Override
+    public boolean holds(int key) {
+        return indexOf[key] != ABSENT;
     }
 
     /** Stores an object in place of worse ones, unless it would be evicted itself. */

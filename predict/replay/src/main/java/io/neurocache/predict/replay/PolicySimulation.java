@@ -5,30 +5,30 @@ import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.trace.Trace;
 import java.util.function.IntToDoubleFunction;
-import java.util.function.IntUnaryOperator;
 
 /**
- * A cache with one of our policies.
+ * A cache without a slab, with one of our policies.
  *
  * @param missCost returns the cost of a key's miss
- * @param groupOf returns the group of a key, see {@link GroupWeights}
+ * @param overheadBytes what each object takes beside its body
  */
 record PolicySimulation(
-        Trace trace, ShadowCache cache, IntToDoubleFunction missCost, IntUnaryOperator groupOf)
+        Trace trace, ShadowCache cache, IntToDoubleFunction missCost, int overheadBytes)
         implements Simulation {
-    /** Creates an empty cache without groups. */
+    /** Creates an empty cache that wastes no space. */
     PolicySimulation(Trace trace, Policy policy, long capacity, IntToDoubleFunction missCost) {
-        this(trace, new ShadowCache(policy, capacity), missCost, _ -> GroupWeights.NONE);
+        this(trace, new ShadowCache(policy, capacity), missCost, 0);
     }
 
     @Override
     public boolean request(int key) {
         float cost = (float) missCost.applyAsDouble(key);
-        return cache.request(trace.keyHash(key), trace.size(key), cost, groupOf.applyAsInt(key));
+        return cache.request(
+                trace.keyHash(key), trace.size(key) + overheadBytes, cost, GroupWeights.NONE);
     }
 
-    /** Returns whether a key's object is cached. */
-    boolean holds(int key) {
+    @Override
+    public boolean holds(int key) {
         return cache.holds(trace.keyHash(key));
     }
 }

@@ -4,14 +4,15 @@ import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -56,6 +57,9 @@ public final class Replay {
         } catch (IOException e) {
             progress.accept("");
             return failed(e, err);
+        } catch (UncheckedIOException e) {
+            progress.accept("");
+            return failed(Objects.requireNonNull(e.getCause()), err);
         }
     }
 
@@ -96,6 +100,9 @@ public final class Replay {
                             + " (nginx), %D (Apache), %{Varnish:time_firstbyte}x or time-taken"
                             + " (IIS)");
         }
+        if (options.lifetime().expires() && trace.seconds() == 0) {
+            throw new IOException(trace.name() + " has no times of day, which --ttl needs");
+        }
         boolean isAnswer = options.output() == ReplayOutput.TABLE;
         List<CacheSize> sizes =
                 options.sizes().isEmpty() ? CacheSize.steps(trace) : options.sizes();
@@ -108,7 +115,7 @@ public final class Replay {
         List<ReplayRow> rows =
                 (isAnswer ? all.parallel() : all)
                         .map(run -> {
-                            ReplayRow row = best(trace, run);
+                            ReplayRow row = row(trace, run);
                             progress.accept("replaying " + done.incrementAndGet() + " of " + runs);
                             return row;
                         })
@@ -132,65 +139,11 @@ public final class Replay {
     /** A combination of size and policy. */
     private record Run(CacheSize size, ReplayPolicy policy) {}
 
-    private ReplayRow best(Trace trace, Run run) {
-        long capacity = run.size().capacity(trace);
-        long simulated = Math.max(1, (long) (capacity * trace.sampling()));
-        return run.policy().simulations(trace, simulated, options).stream()
-                .map(simulation -> row(trace, run, capacity, simulation))
-                .max(Comparator.comparingDouble(ReplayRow::saved))
-                .orElseThrow();
-    }
-
-    private ReplayRow row(Trace trace, Run run, long capacity, Simulation simulation) {
-        int requests = trace.requests();
-        long hits = 0;
-        double hitBytes = 0;
-        double bytes = 0;
-        double hitMillis = 0;
-        double millis = 0;
-        long start = System.nanoTime();
-        for (int i = 0; i < requests; i++) {
-            int key = trace.key(i);
-            bytes += trace.size(key);
-            millis += trace.millis(key);
-            if (simulation.request(key)) {
-                hits++;
-                hitBytes += trace.size(key);
-                hitMillis += trace.millis(key);
-            }
+    private ReplayRow row(Trace trace, Run run) {
+        try {
+            return SiteReplay.run(trace, options, run.policy(), run.size());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        long nanos = System.nanoTime() - start;
-        // Of a sample, only the misses count: whether it has a popular key changes its hits a lot.
-        double allRequests = (double) trace.allRequests();
-        double allBytes = trace.allBytes();
-        double missedRequests = (requests - hits) / trace.sampling();
-        double missedBytes = (bytes - hitBytes) / trace.sampling();
-        double objectHit = share(missedRequests, allRequests);
-        double byteHit = share(missedBytes, allBytes);
-        Prices prices = options.prices();
-        double charge = prices.fetches(missedRequests, missedBytes);
-        double saved =
-                switch (options.goal()) {
-                    case HITS -> objectHit;
-                    case BYTES -> byteHit;
-                    case TIME -> share(millis - hitMillis, millis);
-                    case MONEY -> share(charge, prices.fetches(allRequests, allBytes));
-                };
-        return new ReplayRow(
-                trace.name(),
-                run.policy(),
-                trace.sized(),
-                run.size().fraction(trace),
-                capacity,
-                objectHit,
-                byteHit,
-                saved,
-                charge * Answer.months(trace) + prices.cacheOf(capacity),
-                requests == 0 ? 0 : (double) nanos / requests);
-    }
-
-    /** Returns the share that was not missed. */
-    private static double share(double missed, double all) {
-        return all == 0 ? 0 : Math.max(0, (all - missed) / all);
     }
 }

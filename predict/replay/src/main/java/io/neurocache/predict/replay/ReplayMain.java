@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  neurod replay /var/log/nginx/access.log*",
             "  neurod replay access.log --sizes 8GiB --plot sizes.svg",
-            "  neurod replay access.log --objective time",
+            "  neurod replay access.log --ttl 10m --objective time",
             "  neurod replay access.log --price cache=1.5,gb=0.05",
             "  zstdcat logs/*.zst | neurod replay -",
             "",
@@ -71,6 +71,19 @@ public final class ReplayMain {
                     "Policies to compare: all, or some of ${COMPLETION-CANDIDATES}. Default:"
                             + " learned,lru.")
     String policies = "learned,lru";
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "How long responses are fresh, such as 10m. Default: forever.")
+    String ttl = "";
+
+    @Option(
+            names = "--prefetch-budget",
+            paramLabel = "SHARE",
+            description =
+                    "With --ttl: extra requests to origins that keep objects warm. Default: 25%%.")
+    String budget = "25%";
 
     @Option(
             names = "--objective",
@@ -129,7 +142,7 @@ public final class ReplayMain {
     static final class Policies implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return ReplayPolicy.all().stream().map(ReplayPolicy::label).iterator();
+            return Stream.of(ReplayPolicy.values()).map(ReplayPolicy::label).iterator();
         }
     }
 
@@ -180,6 +193,7 @@ public final class ReplayMain {
                         cacheSizes,
                         ReplayPolicy.parse(policies),
                         goal,
+                        Lifetime.parse(ttl, budget),
                         Prices.parse(prices),
                         seed,
                         output,

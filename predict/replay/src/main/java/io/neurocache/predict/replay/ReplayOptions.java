@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param sizes of the caches; if empty, {@link CacheSize#steps} for each trace
  * @param contenders the policies to compare, the recommended one first
  * @param goal what policies maximize if they have a choice
+ * @param lifetime of all objects
  * @param prices for the recommended size
  * @param seed of all random choices
  * @param output format of the report
@@ -25,6 +26,7 @@ public record ReplayOptions(
         List<CacheSize> sizes,
         List<ReplayPolicy> contenders,
         Goal goal,
+        Lifetime lifetime,
         Prices prices,
         long seed,
         ReplayOutput output,

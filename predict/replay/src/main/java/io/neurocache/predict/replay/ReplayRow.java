@@ -1,7 +1,10 @@
 package io.neurocache.predict.replay;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The result of one policy with one size on one trace.
@@ -15,6 +18,8 @@ import java.util.Locale;
  * @param byteHit share of requested bytes that were hits
  * @param saved share of the goal that was reached; for time, of the time that visitors waited
  * @param monthlyCost of the cache and its misses; NaN if the trace has no clock or no sizes
+ * @param misses share of the requests, for each cause
+ * @param originRequests number of requests to origins
  * @param nanosPerRequest time per request, including the simulation
  */
 record ReplayRow(
@@ -27,33 +32,43 @@ record ReplayRow(
         double byteHit,
         double saved,
         double monthlyCost,
+        Map<Miss, Double> misses,
+        long originRequests,
         double nanosPerRequest) {
     /** The column names of {@link #cells}. */
     static final List<String> HEADER =
-            List.of(
-                    "trace",
-                    "policy",
-                    "fraction",
-                    "capacity",
-                    "object_hit",
-                    "byte_hit",
-                    "saved",
-                    "monthly_cost",
-                    "ns_per_request");
+            Stream.of(
+                            Stream.of(
+                                    "trace",
+                                    "policy",
+                                    "fraction",
+                                    "capacity",
+                                    "object_hit",
+                                    "byte_hit"),
+                            Stream.of("saved", "monthly_cost"),
+                            Stream.of(Miss.values()).map(Miss::column),
+                            Stream.of("origin_requests", "ns_per_request"))
+                    .flatMap(part -> part)
+                    .toList();
 
     /** Returns the result as text, for programs. */
     List<String> cells() {
-        return List.of(
-                trace,
-                policy.label(),
-                // Six digits without trailing zeros, such as 0.001.
-                format("%.6f", fraction).replaceFirst("\\.?0+$", ""),
-                Long.toString(capacity),
-                format("%.6f", objectHit),
-                format("%.6f", byteHit),
-                format("%.6f", saved),
-                Double.isNaN(monthlyCost) ? "" : format("%.2f", monthlyCost),
-                format("%.1f", nanosPerRequest));
+        List<String> cells =
+                new ArrayList<>(
+                        List.of(
+                                trace,
+                                policy.label(),
+                                // Six digits without trailing zeros, such as 0.001.
+                                format("%.6f", fraction).replaceFirst("\\.?0+$", ""),
+                                Long.toString(capacity),
+                                format("%.6f", objectHit),
+                                format("%.6f", byteHit),
+                                format("%.6f", saved),
+                                Double.isNaN(monthlyCost) ? "" : format("%.2f", monthlyCost)));
+        misses.values().forEach(share -> cells.add(format("%.6f", share)));
+        cells.add(Long.toString(originRequests));
+        cells.add(format("%.1f", nanosPerRequest));
+        return cells;
     }
 
     private static String format(String format, double value) {

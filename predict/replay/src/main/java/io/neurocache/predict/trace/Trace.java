@@ -134,6 +134,14 @@ public final class Trace {
         return last < 0 || columns.time[0] < EARLIEST_CLOCK ? 0 : time(last) - time(0);
     }
 
+    /**
+     * Returns the seconds from the first request to another; they may go back a little. A source
+     * without a clock has one request per second.
+     */
+    public long second(int request) {
+        return seconds() > 0 ? time(request) - time(0) : request;
+    }
+
     /** Returns the total size of all objects, or the number of keys if there are no sizes. */
     public long footprint() {
         return footprint;

@@ -45,6 +45,7 @@ class AnswerTest {
                         sizes.isEmpty() ? List.of() : List.of(CacheSize.parse(sizes)),
                         ReplayPolicy.parse("lru,gdsf"),
                         goal,
+                        Lifetime.FOREVER,
                         Prices.parse(prices),
                         1,
                         ReplayOutput.TABLE,

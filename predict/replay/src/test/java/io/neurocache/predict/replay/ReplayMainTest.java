@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +58,10 @@ class ReplayMainTest {
                         "csv");
         assertEquals(0, code, err.toString(UTF_8));
         List<String> lines =
-                out.toString(UTF_8).lines().map(line -> line.replaceFirst(",[^,]*$", "")).toList();
+                out.toString(UTF_8)
+                        .lines()
+                        .map(line -> line.replaceFirst("(,[^,]*){7}$", ""))
+                        .toList();
         assertEquals(
                 List.of(
                         "trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost",
@@ -77,6 +81,79 @@ class ReplayMainTest {
         // The first four of the 39 steps have no precedent.
         assertTrue(lines.get(1).matches("trace,markov-1,39,0\\.8974,.*"), lines.get(1));
         assertTrue(lines.getLast().startsWith("trace,ranker,39,"), lines.toString());
+    }
+
+    @Test
+    void missesAreCountedByCause() throws IOException {
+        // The slab holds four objects of 1.9 MB at most, and none of 3 MB.
+        StringBuilder csv = new StringBuilder("time,key,size\n");
+        for (int i = 0; i < 10; i++) {
+            csv.append(1_700_000_000 + 40 * i).append(",small,100\n");
+        }
+        for (int i = 0; i < 20; i++) {
+            csv.append("1700000400,")
+                    .append(i % 10)
+                    .append(i % 10 < 8 ? ",1900000\n" : ",3000000\n");
+        }
+        Files.writeString(trace, csv);
+        assertEquals(
+                0,
+                run(
+                        trace.toString(),
+                        "--sizes=8m",
+                        "--ttl=1m",
+                        "--prefetch-budget=0",
+                        "--policies=lru,rate",
+                        "-o=csv"));
+        // Of 30 requests: 9 first, 4 expired, 8 evicted, 4 too large.
+        assertEquals(List.of(9L, 4L, 8L, 0L, 4L), misses(1, 30));
+        List<Long> rate = misses(2, 30);
+        assertTrue(rate.get(3) > 0, "not admitted: " + rate);
+    }
+
+    private List<Long> misses(int row, int requests) {
+        String[] cells = out.toString(UTF_8).lines().toList().get(row).split(",", -1);
+        return Arrays.stream(cells, 8, 13)
+                .map(share -> Math.round(Double.parseDouble(share) * requests))
+                .toList();
+    }
+
+    @Test
+    void warmingSavesMissesWithinItsBudget() throws IOException {
+        StringBuilder csv = new StringBuilder("time,client,key,size\n");
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 3_000; i++) {
+            int key = (int) (40 * Math.pow(random.nextDouble(), 2));
+            csv.append(1_700_000_000 + 20 * i)
+                    .append(',')
+                    .append(i)
+                    .append(",/")
+                    .append(key)
+                    .append(",100\n");
+        }
+        Files.writeString(trace, csv);
+        for (String budget : List.of("0", "25%")) {
+            assertEquals(
+                    0,
+                    run(
+                            trace.toString(),
+                            "--ttl=10m",
+                            "--prefetch-budget",
+                            budget,
+                            "--policies=lru",
+                            "-o=csv"));
+        }
+        List<String> lines = out.toString(UTF_8).lines().toList();
+        long cold = Long.parseLong(lines.get(1).split(",", -1)[13]);
+        long warm = Long.parseLong(lines.get(3).split(",", -1)[13]);
+        assertTrue(warm > cold && warm <= 1.25 * cold, warm + " origin requests for " + cold);
+        assertTrue(misses(3, 3_000).get(1) < .8 * misses(1, 3_000).get(1), lines::toString);
+    }
+
+    @Test
+    void aLifetimeNeedsAClock() {
+        assertEquals(1, run(trace.toString(), "--ttl", "10m"));
+        assertTrue(err.toString(UTF_8).contains("no times of day"), err.toString(UTF_8));
     }
 
     @Test
@@ -105,6 +182,8 @@ class ReplayMainTest {
                 "--objective|cpu|--objective must be one of hits, bytes, time, money, not",
                 "--price|gb|--price must be like cache=3",
                 "--log-format|%h %b|the log format has no URL: add",
+                "--ttl|10|--ttl must be like 30s",
+                "--prefetch-budget|25|--prefetch-budget must be like 25%",
                 "--seed|x|--seed must be a whole number",
                 "--output|xml|--output must be one of table, csv, json, not",
                 "--what|x|Unknown option",

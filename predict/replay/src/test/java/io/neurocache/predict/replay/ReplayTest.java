@@ -42,7 +42,7 @@ class ReplayTest {
         List<String> lines = run("lru,belady", ReplayOutput.CSV).lines().toList();
         assertEquals(
                 "trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,"
-                        + "ns_per_request",
+                    + "first,expired,evicted,not_admitted,too_large,origin_requests,ns_per_request",
                 lines.getFirst());
         assertEquals(5, lines.size());
         assertTrue(lines.get(1).startsWith("\"a \"\"day\"\", short\",lru,0.05,"), lines.get(1));
@@ -167,6 +167,7 @@ class ReplayTest {
                 List.of(CacheSize.parse("5%"), CacheSize.parse("20%")),
                 ReplayPolicy.parse(policies),
                 Goal.HITS,
+                Lifetime.FOREVER,
                 Prices.DEFAULT,
                 1,
                 output,

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.eviction;
+package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 
@@ -13,12 +13,12 @@ import io.neurocache.base.Check;
  *
  * <p>Confined to one thread at a time.
  */
-final class CapacityEstimator {
+public final class CapacityEstimator {
     /** 1/32 of the capacity is reserved for responses in transit. */
     private static final int TRANSIT_PART = 32;
 
-    /** The estimate shrinks by 1/1024 each time the slab is full. */
-    private static final int STEP_PART = 1024;
+    /** The estimate shrinks by 1/4096 each time the slab is full. */
+    private static final int STEP_PART = 4096;
 
     /** The estimate grows by 1/16 of the admitted bytes. */
     private static final int GROWTH_PART = 16;
@@ -27,14 +27,14 @@ final class CapacityEstimator {
     private long bytes;
     private boolean wasFull;
 
-    CapacityEstimator(long slabBytes) {
+    public CapacityEstimator(long slabBytes) {
         Check.argument(slabBytes > 0, "slab size must be positive", slabBytes);
         this.slabBytes = slabBytes;
         this.bytes = slabBytes;
     }
 
     /** Returns the bytes that objects may occupy. */
-    long objectBytes() {
+    public long objectBytes() {
         return Math.max(1, bytes - bytes / TRANSIT_PART);
     }
 
@@ -42,7 +42,7 @@ final class CapacityEstimator {
      * Called when the slab is full with this many bytes in use. Returns whether the estimate
      * changed.
      */
-    boolean slabFull(long usedBytes) {
+    public boolean slabFull(long usedBytes) {
         long previous = bytes;
         if (wasFull) {
             bytes -= Math.max(1, bytes / STEP_PART);
@@ -55,7 +55,7 @@ final class CapacityEstimator {
     }
 
     /** Called when an object is admitted. Returns whether the estimate changed. */
-    boolean admitted(long addedBytes) {
+    public boolean admitted(long addedBytes) {
         long previous = bytes;
         if (wasFull) {
             bytes = Math.min(slabBytes, bytes + addedBytes / GROWTH_PART);

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.eviction;
+package io.neurocache.slab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.eviction;
+package io.neurocache.slab;
 
 import io.neurocache.base.Check;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * assigned to blocks of ids, which takes no memory per object. A block's number is released with
  * its last id. Confined to one thread at a time.
  */
-final class DenseIds {
+public final class DenseIds {
     /** Ids of the smallest page: 64 KiB of descriptors of 128 bytes. */
     private static final int MIN_BLOCK_SHIFT = 9;
 
@@ -35,13 +35,13 @@ final class DenseIds {
     private int numbers;
     private int firstFree = -1;
 
-    DenseIds(long slabBytes) {
+    public DenseIds(long slabBytes) {
         long ids = Math.max(1, slabBytes / DESCRIPTOR_BYTES / MAX_BLOCKS);
         shift = Math.max(MIN_BLOCK_SHIFT, Long.SIZE - 1 - Long.numberOfLeadingZeros(ids));
     }
 
     /** Assigns a number to an unused slab id, from 1. */
-    int allocate(int slabId) {
+    public int allocate(int slabId) {
         Check.argument(slabId > 0, "slab ids start at 1", slabId);
         int block = slabId >>> shift;
         if (block >= numberOf.length) {
@@ -74,21 +74,21 @@ final class DenseIds {
     }
 
     /** Returns the number of an id in use. */
-    int of(int slabId) {
+    public int of(int slabId) {
         int blockNumber = numberOf[slabId >>> shift] - 1;
         Check.invariant(blockNumber >= 0, "this slab id has no number", slabId);
         return number(slabId, blockNumber);
     }
 
     /** Returns the slab id of a number in use. */
-    int slabId(int number) {
+    public int slabId(int number) {
         int block = blockOf[number >>> shift];
         Check.invariant(block >= 0, "this number is not in use", number);
         return block << shift | (number & ((1 << shift) - 1));
     }
 
     /** Releases the number of an id. */
-    void release(int slabId) {
+    public void release(int slabId) {
         int number = of(slabId) >>> shift;
         if (--used[number] == 0) {
             numberOf[slabId >>> shift] = 0;

@@ -1,0 +1,28 @@
+package io.neurocache.predict.replay;
+
+import java.util.Locale;
+
+/** Why a request had to wait for the origin. */
+enum Miss {
+    FIRST("the first for their object"),
+    EXPIRED("expired"),
+    EVICTED("evicted"),
+    NOT_ADMITTED("not admitted"),
+    TOO_LARGE("too large");
+
+    private final String description;
+
+    Miss(String description) {
+        this.description = description;
+    }
+
+    /** Returns what such requests were, for people. */
+    String description() {
+        return description;
+    }
+
+    /** Returns the name of its column in a report. */
+    String column() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

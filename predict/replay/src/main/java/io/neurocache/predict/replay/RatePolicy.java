@@ -1,0 +1,122 @@
+package io.neurocache.predict.replay;
+
+import io.neurocache.predict.eviction.Objective;
+import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.PolicyConfig;
+import io.neurocache.predict.forecast.History;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.DoubleSupplier;
+
+/**
+ * The baseline {@code rate}. It counts the visits to each key with a half-life of three days, also
+ * while it is not cached. It keeps the highest counts per byte, and does not admit what would
+ * displace a higher one. It remembers every key, so it is not for nodes.
+ */
+final class RatePolicy implements Policy {
+    private static final double MEAN_LIFE_SECONDS = 3 * 86_400 / Math.log(2);
+
+    private final Objective objective;
+    private final DoubleSupplier clock;
+    private final Map<Long, Entry> byHash = new HashMap<>();
+    private final Map<Integer, Entry> byId = new HashMap<>();
+    private final NavigableSet<Entry> cached =
+            new TreeSet<>(
+                    Comparator.comparingDouble(Entry::rank).thenComparingInt(each -> each.id));
+    private long freeBytes;
+    private long capacity;
+
+    private static final class Entry {
+        int id;
+        long bytes;
+        double weight;
+        double visits;
+        double lastVisit = Double.NEGATIVE_INFINITY;
+
+        /** All counts decay alike, so this order changes only with a visit. */
+        double rank() {
+            return Math.log(visits * weight) + lastVisit / MEAN_LIFE_SECONDS;
+        }
+
+        void request(double now) {
+            if (now - lastVisit >= History.VISIT_SECONDS) {
+                visits = visits * Math.exp((lastVisit - now) / MEAN_LIFE_SECONDS) + 1;
+                lastVisit = now;
+            }
+        }
+    }
+
+    /** Creates the policy with a clock in seconds. */
+    RatePolicy(PolicyConfig config, DoubleSupplier clock) {
+        this.objective = config.objective();
+        this.clock = clock;
+        setCapacity(config.capacity());
+    }
+
+    @Override
+    public boolean admit(long hash, long bytes) {
+        return admit(hash, bytes, 1, 0);
+    }
+
+    @Override
+    public boolean admit(long hash, long bytes, float cost, int group) {
+        Entry entry = entry(hash);
+        entry.weight = objective == Objective.BYTES ? 1 : (double) cost / bytes;
+        entry.request(clock.getAsDouble());
+        long missing = Math.min(bytes, bytes - freeBytes);
+        for (Entry victim : cached) {
+            if (missing <= 0 || victim.rank() >= entry.rank()) {
+                break;
+            }
+            missing -= victim.bytes;
+        }
+        return missing <= 0;
+    }
+
+    private Entry entry(long hash) {
+        return byHash.computeIfAbsent(hash, _ -> new Entry());
+    }
+
+    @Override
+    public void added(int id, long hash, long bytes) {
+        Entry entry = entry(hash);
+        entry.id = id;
+        entry.bytes = bytes;
+        byId.put(id, entry);
+        cached.add(entry);
+        freeBytes -= bytes;
+    }
+
+    @Override
+    public void hit(int id) {
+        Entry entry = byId.get(id);
+        if (entry != null) {
+            cached.remove(entry);
+            entry.request(clock.getAsDouble());
+            cached.add(entry);
+        }
+    }
+
+    @Override
+    public void removed(int id) {
+        Entry entry = byId.remove(id);
+        if (entry != null) {
+            cached.remove(entry);
+            freeBytes += entry.bytes;
+        }
+    }
+
+    @Override
+    public int victim() {
+        return cached.isEmpty() ? NONE : cached.getFirst().id;
+    }
+
+    @Override
+    public void setCapacity(long bytes) {
+        freeBytes += bytes - capacity;
+        capacity = bytes;
+    }
+}

@@ -1,0 +1,317 @@
+package io.neurocache.predict.replay;
+
+import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.PolicyConfig;
+import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.predict.eviction.ShadowCache;
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.trace.Trace;
+import io.neurocache.predict.warm.Request;
+import io.neurocache.predict.warm.Response;
+import io.neurocache.predict.warm.Response.Source;
+import io.neurocache.predict.warm.WarmedCache;
+import io.neurocache.predict.warm.Warmer;
+import io.neurocache.slab.SlabConfig;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replay of a trace, with one policy and one size. Objects expire but never change, and fetches
+ * take no time.
+ *
+ * <p>A size that a node can have gets a node's slab and limits. Other sizes, and shares of the
+ * footprint, get a cache that wastes no space, as in the literature. Confined to one thread.
+ */
+final class SiteReplay implements WarmedCache, Closeable {
+    /** Larger slabs are not simulated slot by slot, which would take gigabytes. */
+    private static final long MAX_SLAB_BYTES = 1L << 30;
+
+    /** The share of such a slab that slots fill, as measured at 1 GiB. */
+    private static final double USABLE = .9;
+
+    private static final int MAX_HISTORIES = 50_000;
+
+    private final Trace trace;
+    private final ReplayOptions options;
+    private final ReplayPolicy policy;
+    private final CacheSize size;
+    private final long capacity;
+    private final boolean isNode;
+
+    /** By key: why it would be missed if it is not cached. */
+    private final Miss[] absence;
+
+    private final double[] expires;
+    private final Map<Miss, Long> misses = new EnumMap<>(Miss.class);
+    private final Simulation cache;
+    private final Histories histories = new Histories(MAX_HISTORIES);
+    private final Agent agent = new RateAgent();
+    private final Warmer warmer;
+
+    /** The keys that the warmer knows by name, and those that it wants fetched. */
+    private final Map<String, Integer> keys = new HashMap<>();
+
+    private final Queue<String> wanted = new ArrayDeque<>();
+    private long prefetches;
+    private double missedBytes;
+    private double missedMillis;
+
+    /** Seconds since the first request. */
+    private double now;
+
+    /** Creates an empty cache; {@code isBySize} selects the second of Belady's rules. */
+    private SiteReplay(
+            Trace trace,
+            ReplayOptions options,
+            ReplayPolicy policy,
+            CacheSize size,
+            boolean isBySize)
+            throws IOException {
+        this.trace = trace;
+        this.options = options;
+        this.policy = policy;
+        this.size = size;
+        this.capacity = size.capacity(trace);
+        this.isNode =
+                trace.sized()
+                        && size instanceof CacheSize.Bytes
+                        && capacity >= CacheSize.MIN_BYTES
+                        && policy != ReplayPolicy.BELADY
+                        && policy != ReplayPolicy.CAFFEINE;
+        this.absence = new Miss[trace.keys()];
+        this.expires = new double[trace.keys()];
+        Arrays.fill(absence, Miss.FIRST);
+        this.warmer = new Warmer(this, histories, agent, options.lifetime().budget());
+        this.cache =
+                isBySize
+                        ? new BeladySizeSimulation(trace, sampled(), options.seed())
+                        : simulation();
+    }
+
+    /** Replays a trace and returns the result. */
+    static ReplayRow run(Trace trace, ReplayOptions options, ReplayPolicy policy, CacheSize size)
+            throws IOException {
+        ReplayRow row;
+        try (SiteReplay replay = new SiteReplay(trace, options, policy, size, false)) {
+            row = replay.run();
+        }
+        if (policy != ReplayPolicy.BELADY || !trace.sized()) {
+            return row;
+        }
+        try (SiteReplay replay = new SiteReplay(trace, options, policy, size, true)) {
+            ReplayRow bySize = replay.run();
+            return bySize.saved() > row.saved() ? bySize : row;
+        }
+    }
+
+    private Simulation simulation() throws IOException {
+        PolicyConfig config =
+                new PolicyConfig(sampled(), options.goal().objective(), options.seed());
+        return switch (policy) {
+            case LRU, S3FIFO, GDSF, LEARNED, UNGUARDED ->
+                    cache(PolicyKind.valueOf(policy.name()).create(config));
+            case RATE -> cache(new RatePolicy(config, () -> now));
+            case CAFFEINE -> new CaffeineSimulation(trace, sampled());
+            case BELADY -> new BeladySimulation(trace, sampled());
+        };
+    }
+
+    private Simulation cache(Policy eviction) throws IOException {
+        IntToDoubleFunction cost = key -> options.goal().missCost(trace, key, options.prices());
+        if (!isNode) {
+            return new PolicySimulation(trace, eviction, sampled(), cost);
+        }
+        if (trace.sampling() == 1 && capacity <= MAX_SLAB_BYTES) {
+            return new SlabSimulation(trace, eviction, capacity, cost);
+        }
+        long usable = Math.max(1, (long) (sampled() * USABLE));
+        eviction.setCapacity(usable);
+        return new PolicySimulation(
+                trace, new ShadowCache(eviction, usable), cost, SlabSimulation.OVERHEAD_BYTES);
+    }
+
+    /** Returns the capacity for the keys that the trace has. */
+    private long sampled() {
+        return Math.max(1, (long) (capacity * trace.sampling()));
+    }
+
+    private ReplayRow run() {
+        long start = System.nanoTime();
+        boolean warms = options.lifetime().budget() > 0 && policy != ReplayPolicy.BELADY;
+        boolean hasReferrers =
+                IntStream.range(0, trace.requests())
+                        .anyMatch(i -> trace.referrer(i) != Trace.NO_KEY);
+        for (int i = 0; i < trace.requests(); i++) {
+            int key = trace.key(i);
+            double time = Math.max(now, (double) trace.second(i));
+            Miss miss;
+            if (warms) {
+                miss =
+                        serveWarmed(
+                                key,
+                                request(i, !hasReferrers || trace.referrer(i) != Trace.NO_KEY),
+                                time);
+            } else {
+                now = time;
+                miss = serve(key);
+            }
+            if (miss != null) {
+                misses.merge(miss, 1L, Long::sum);
+                missedBytes += miss == Miss.EXPIRED ? 0 : trace.size(key);
+                missedMillis += trace.millis(key);
+            }
+        }
+        return row(System.nanoTime() - start);
+    }
+
+    private Request request(int i, boolean hasReferrer) {
+        String name = trace.keyName(trace.key(i));
+        keys.put(name, trace.key(i));
+        return new Request(
+                name, "", client(i), Request.Role.guess(name, hasReferrer), trace.isCrawler(i));
+    }
+
+    /** Without clients in the trace, each request has its own. */
+    private long client(int request) {
+        return trace.client(request) == Trace.NO_CLIENT ? ~request : trace.client(request);
+    }
+
+    private @Nullable Miss serveWarmed(int key, Request request, double time) {
+        while (warmer.nextTimer() <= time) {
+            now = Math.max(now, warmer.nextTimer());
+            warmer.advance(now);
+            prefetch();
+        }
+        now = time;
+        warmer.requested(request, now);
+        prefetch();
+        Miss miss = serve(key);
+        Source source =
+                miss == null
+                        ? Source.CACHE
+                        : miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN;
+        warmer.served(request, response(key, source), now);
+        return miss;
+    }
+
+    private void prefetch() {
+        for (String name = wanted.poll(); name != null; name = wanted.poll()) {
+            int key = key(name);
+            prefetches++;
+            if (!cache.holds(key)) {
+                missedBytes += trace.size(key);
+                serve(key);
+            }
+            expires[key] = now + options.lifetime().seconds();
+            warmer.fetched(name, response(key, Source.ORIGIN), now);
+        }
+    }
+
+    private Response response(int key, Source source) {
+        return cache.holds(key)
+                ? new Response(source, expires[key] - now, options.lifetime().seconds(), 0)
+                : new Response(source, 0, 0, 0);
+    }
+
+    /** Serves a request; returns null for a hit. */
+    private @Nullable Miss serve(int key) {
+        if (isNode && trace.size(key) > SlabConfig.maxBodyBytes(capacity)) {
+            return Miss.TOO_LARGE;
+        }
+        Miss miss = absence[key];
+        if (cache.request(key)) {
+            if (now < expires[key]) {
+                return null;
+            }
+            miss = Miss.EXPIRED;
+        } else {
+            absence[key] = cache.holds(key) ? Miss.EVICTED : Miss.NOT_ADMITTED;
+        }
+        expires[key] = now + options.lifetime().seconds();
+        return miss;
+    }
+
+    @Override
+    public long hash(String name) {
+        return trace.keyHash(key(name));
+    }
+
+    @Override
+    public State state(String name) {
+        int key = key(name);
+        return !cache.holds(key) ? State.ABSENT : now < expires[key] ? State.FRESH : State.STALE;
+    }
+
+    @Override
+    public void fetch(String name, Reason reason, double worth) {
+        wanted.add(name);
+    }
+
+    private int key(String name) {
+        return Objects.requireNonNull(keys.get(name), name);
+    }
+
+    @Override
+    public void close() throws IOException {
+        cache.close();
+    }
+
+    private ReplayRow row(long nanos) {
+        // Of a sample, only the misses count: whether it has a popular key changes its hits a lot.
+        double allRequests = (double) trace.allRequests();
+        double allBytes = trace.allBytes();
+        Map<Miss, Double> shares = new EnumMap<>(Miss.class);
+        double missed = 0;
+        for (Miss miss : Miss.values()) {
+            double count = misses.getOrDefault(miss, 0L) / trace.sampling();
+            shares.put(miss, count / Math.max(1, allRequests));
+            missed += count;
+        }
+        double fetches = missed + prefetches / trace.sampling();
+        double fetchedBytes = missedBytes / trace.sampling();
+        Prices prices = options.prices();
+        double charge = prices.fetches(fetches, fetchedBytes);
+        double saved =
+                switch (options.goal()) {
+                    case HITS -> share(missed, allRequests);
+                    case BYTES -> share(fetchedBytes, allBytes);
+                    case TIME ->
+                            share(
+                                    missedMillis,
+                                    IntStream.range(0, trace.requests())
+                                            .mapToDouble(i -> trace.millis(trace.key(i)))
+                                            .sum());
+                    case MONEY -> share(charge, prices.fetches(allRequests, allBytes));
+                };
+        return new ReplayRow(
+                trace.name(),
+                policy,
+                trace.sized(),
+                size.fraction(trace),
+                capacity,
+                share(missed, allRequests),
+                share(fetchedBytes, allBytes),
+                saved,
+                charge * Answer.months(trace) + prices.cacheOf(capacity),
+                shares,
+                Math.round(fetches),
+                (double) nanos / Math.max(1, trace.requests()));
+    }
+
+    /** Returns the share that was not missed. */
+    private static double share(double missed, double all) {
+        return all == 0 ? 0 : Math.max(0, (all - missed) / all);
+    }
+}

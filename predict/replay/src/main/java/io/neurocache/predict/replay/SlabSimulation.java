@@ -1,0 +1,120 @@
+package io.neurocache.predict.replay;
+
+import io.neurocache.predict.eviction.GroupWeights;
+import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.SlabPolicy;
+import io.neurocache.predict.trace.Trace;
+import io.neurocache.slab.ObjectListener;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.IntToDoubleFunction;
+
+/**
+ * A node's cache: its slab, with slots for the bodies but without their bytes, and a policy. As in
+ * a node, a response takes its slots before the policy decides on it.
+ */
+final class SlabSimulation implements Simulation, ObjectListener {
+    /** What key and header fields take beside the body, for a typical response. */
+    private static final int HEAD_BYTES = 400;
+
+    /** What an object takes beside its body: its head and its descriptor. */
+    static final int OVERHEAD_BYTES = HEAD_BYTES + 128;
+
+    private static final byte[] META = new byte[HEAD_BYTES - Integer.BYTES];
+    private static final int BYTES_WORD = 0;
+
+    /** A node evicts no more objects for one that it admits. */
+    private static final int MAX_SURPLUS = 64;
+
+    private final Trace trace;
+    private final SlabPolicy policy;
+    private final IntToDoubleFunction missCost;
+    private final Slab slab;
+
+    /** The key that is being stored. */
+    private int storing;
+
+    SlabSimulation(Trace trace, Policy policy, long slabBytes, IntToDoubleFunction missCost)
+            throws IOException {
+        this.trace = trace;
+        this.policy = new SlabPolicy(policy, slabBytes);
+        this.missCost = missCost;
+        this.slab = Slab.temporary(slabBytes, (full, _) -> evict(full, this.policy.victim()));
+        slab.addListener(this);
+    }
+
+    @Override
+    public boolean request(int key) {
+        long handle = slab.acquire(name(key));
+        if (handle == Slab.NONE) {
+            store(key);
+            return false;
+        }
+        policy.hit(slab.id(handle));
+        slab.release(handle);
+        return true;
+    }
+
+    private void store(int key) {
+        storing = key;
+        long bytes = trace.size(key);
+
+        SlabWriter writer = slab.writer(name(key), META, bytes);
+        if (!writer.skip(bytes) || !admits(key)) {
+            writer.abort();
+            return;
+        }
+        long handle = writer.commit();
+        if (handle != Slab.NONE) {
+            slab.release(handle);
+        }
+    }
+
+    private boolean admits(int key) {
+        float cost = (float) missCost.applyAsDouble(key);
+        if (!policy.admit(trace.keyHash(key), trace.size(key), cost, GroupWeights.NONE)) {
+            return false;
+        }
+        int evicted = 0;
+        while (evicted < MAX_SURPLUS && evict(slab, policy.surplus(trace.size(key)))) {
+            evicted++;
+        }
+        return true;
+    }
+
+    private static boolean evict(Slab from, int victim) {
+        return victim != Policy.NONE && from.removeById(victim);
+    }
+
+    @Override
+    public boolean holds(int key) {
+        long handle = slab.acquire(name(key));
+        if (handle != Slab.NONE) {
+            slab.release(handle);
+        }
+        return handle != Slab.NONE;
+    }
+
+    @Override
+    public void added(int id, long keyHash, long bytes) {
+        slab.policyWord(id, BYTES_WORD, bytes);
+        // The slab's own hash has a random seed.
+        policy.added(id, trace.keyHash(storing), bytes);
+    }
+
+    @Override
+    public void removed(int id) {
+        policy.removed(id, slab.policyWord(id, BYTES_WORD));
+    }
+
+    private static byte[] name(int key) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(key).array();
+    }
+
+    @Override
+    public void close() throws IOException {
+        slab.close();
+    }
+}
