@@ -56,7 +56,6 @@
     <commons-codec.version>1.23.0</commons-codec.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <jsoup.version>1.24.1</jsoup.version>
     <logback.version>1.6.6</logback.version>
     <!-- 1.29.0 brings a telemetry client: it reads the command line with a recursive regular expression, so a long
          one overflows the stack, and runs blkid in a shell. 1.28.0 has none. -->
@@ -271,11 +270,6 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jsoup</groupId>
-        <artifactId>jsoup</artifactId>
-        <version>${jsoup.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

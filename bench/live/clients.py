@@ -4,7 +4,7 @@
     clients.py TRACE PORT,PORT,... REQUESTS_A_SECOND [LIMIT] [real]
 
 With "real", pauses of up to 5 seconds between the requests of a client are as long as in the trace. Only longer ones are
-shortened, and requests after 3 minutes are left out. Otherwise, prefetches have much less time than in reality.
+shortened, and requests after 3 minutes are left out.
 
 A client always uses the same edge, and waits for each response before it sends the next request. Prints a JSON line
 with requests, errors, hit ratio, and the time to the response header in milliseconds: mean, hits and misses. Times of the

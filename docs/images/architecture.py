@@ -32,8 +32,8 @@ TITLE = "How NeuroCache is built"
 DESC = (
     "Clients connect to any of three nodes over HTTP/1.1, HTTP/2 or HTTP/3. In each node an edge serves hits from a slab, "
     "a memory-mapped file. Misses are served by a peer over HTTP/3 or by an origin, which gets one request for all edges. "
-    "Purges, the catalog and prefetches are entries of one Raft log. A predictor learns from the traffic: a value model "
-    "decides what to keep, and a ranker what to prefetch."
+    "Purges, the catalog and manual prefetches are entries of one Raft log. A predictor learns from the traffic: a value model "
+    "decides what to keep, and a warmer what to prefetch."
 )
 
 
@@ -113,7 +113,7 @@ def draw(picture):
     box(286, 238, 198, 214, "box", "learn", 8)
     text(385, 261, "Predictor", 15, bold=True)
     for y, name, what in ((272, "Value model", "what to keep"),
-                          (326, "Ranker", "what comes next"),
+                          (326, "Warmer", "what to refresh"),
                           (394, "GPT-2, optional", "more candidates")):
         box(300, y, 170, 46, "learn_box", "learn")
         text(385, y + 20, name, 13.5, bold=True)

@@ -439,7 +439,7 @@ export interface PrefetchLine {
     src?: number;
     key: string;
     score?: number | null;
-    reason?: "session" | "refresh" | "asked";
+    reason?: "expiry" | "page" | "purge";
     used?: boolean;
     late?: boolean;
     lead_ms?: number | null;

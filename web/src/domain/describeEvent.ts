@@ -129,14 +129,14 @@ function purge(event: EventOf<"purge">): string {
     return `${text}: ${count(event.count)} ${event.count === 1 ? "object" : "objects"} found`;
 }
 
-const REASONS = { session: "predicted", refresh: "about to go stale", asked: "manual" };
+const REASONS = { expiry: "about to expire", page: "with its page", purge: "after a purge" };
 
 function prefetch(event: EventOf<"prefetch">): string {
     const key = `${sampled(event.sample)}${event.key}`;
     if (event.used === undefined) {
         const probability =
             typeof event.score === "number" ? `, probability ${percent(event.score, 0)}` : "";
-        return `${key} prefetched (${REASONS[event.reason ?? "asked"]}${probability})`;
+        return `${key} prefetched (${REASONS[event.reason ?? "expiry"]}${probability})`;
     }
     if (!event.used) return `${key} was prefetched but not used`;
     const lead = typeof event.lead_ms === "number" ? ` ${millis(event.lead_ms)}` : "";

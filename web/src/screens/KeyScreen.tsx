@@ -192,11 +192,11 @@ function prefetchReason(event: WireEvent | undefined): string {
     const probability =
         typeof event.score === "number" ? `, probability ${percent(event.score, 0)}` : "";
     const reasons = {
-        session: "often follows a previous request",
-        refresh: "was about to go stale",
-        asked: "requested by an operator",
+        page: "its page was requested",
+        expiry: "was about to expire",
+        purge: "was purged",
     };
-    return `${reasons[event.reason ?? "asked"]}${probability}`;
+    return `${reasons[event.reason ?? "expiry"]}${probability}`;
 }
 
 function Fact({ name, value, isCode }: { name: string; value: string; isCode?: boolean }) {

@@ -65,7 +65,7 @@ function Summary({ summary, windowMs }: { summary: PrefetchSummary; windowMs: nu
 
 function explained(summary: PrefetchSummary, range: string): string {
     const { used, unused, savedMs, wastedBytes, originBytes } = summary;
-    if (summary.isOff) return "Prefetching is off. Turn it on with --prefetch thrifty.";
+    if (summary.isOff) return "Prefetching is off. Turn it on with neuroctl predict on.";
     if (summary.isPaused) {
         return `${count(used)} of ${count(used + unused)} prefetched objects were used. At least one node has paused prefetching, because too few of its own were.`;
     }

@@ -55,8 +55,7 @@ class UnusedMethodsTest {
                     "PendingHandshakes.size",
                     "PendingWrites.waiting",
                     "SessionTable.bytes",
-                    // The probabilities of a ranking must add up to one.
-                    "Ranking.otherProbability",
+
                     // The configuration reference is checked against it.
                     "Limit.description",
                     // Tests of failover and TLS plant the results of DNS lookups.

@@ -5,6 +5,7 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.Prefetcher;
+import io.neurocache.edge.cache.Refresher;
 import io.neurocache.edge.cache.StoredObjectInspector;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.cache.UrlExplainer;
@@ -25,6 +26,7 @@ import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.ExchangeHandler;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.insight.CacheInspector;
+import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
@@ -73,6 +75,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final StagedPutResolver resolver;
     private final Cache cache;
     private final StoredObjectInspector inspector;
+    private final Refresher refresher;
     private final Prefetcher prefetcher;
     private final UrlExplainer explainer;
     private final ObjectApi objectApi;
@@ -152,7 +155,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         counters.bytesToPeers);
         explainer = new UrlExplainer(cache, this::names);
         inspector = new StoredObjectInspector(cache);
-        prefetcher = new Prefetcher(cache, inspector, outside.loops());
+        refresher = new Refresher(cache, outside.loops());
+        prefetcher = new Prefetcher(cache, refresher);
         objectApi = new ObjectApi(context, objects, resolver, upstreams, this::names, responses);
     }
 
@@ -221,6 +225,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** May be called as soon as the edge is open. */
     @Override
     public int apply(long index, Purge purge) {
+        if (purge.isSoft()) {
+            cache.softPurged();
+        }
         return objects.apply(index, keyRules.asStored(purge));
     }
 
@@ -237,6 +244,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         if (isServing) {
             prefetcher.fetch(names);
         }
+    }
+
+    /** Returns what refreshes objects. The edge must be serving. */
+    public CacheRefresher refresher() {
+        return refresher;
     }
 
     /** Returns a read-only view of the stored objects. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The data directory of a node, locked by this process. It contains {@code VERSION} (the layout
  * version), {@code lock} (the owner's process id), {@code token}, {@code values}, {@code slab/},
- * {@code raft/}, {@code record/}, {@code tls/} and {@code events/}.
+ * {@code raft/}, {@code tls/} and {@code events/}.
  *
  * <p>Confined to the daemon's main thread; any thread may use the paths.
  */
@@ -101,11 +101,6 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the directory of the Raft log, snapshots and persistent state. */
     public Path raft() {
         return path.resolve(RAFT);
-    }
-
-    /** Returns the directory of recorded requests. */
-    public Path record() {
-        return path.resolve("record");
     }
 
     /** Returns the directory of the development certificate. */

@@ -92,6 +92,7 @@ final class Node implements AutoCloseable {
     private final Models models = new Models();
     private final EvictionManager eviction;
     private final EdgeMembership membership;
+    private final RingObserver requests;
     private final Closers parts = new Closers();
 
     /**
@@ -132,7 +133,7 @@ final class Node implements AutoCloseable {
             accessLog = openAccessLog();
             accessLog.ifPresent(log -> open.add("access log", log::close));
 
-            RingObserver requests = new RingObserver(events.objects());
+            requests = new RingObserver(events.objects(), System::nanoTime);
             EdgeObservers observers =
                     new EdgeObservers(
                             requests,
@@ -156,7 +157,14 @@ final class Node implements AutoCloseable {
             awaitLease();
 
             open.add("models", models::close);
-            PredictionService prediction = startPrediction(data, requests);
+            PredictionService prediction =
+                    new PredictionService(
+                            settings.prefetchBudget(),
+                            models,
+                            edge,
+                            requests,
+                            raft,
+                            events.objects());
             open.add("prediction", prediction::close);
 
             metrics =
@@ -277,6 +285,7 @@ final class Node implements AutoCloseable {
 
     private void purged(long index, Purge purge, int found) {
         tokens.purged(purge);
+        requests.purged(purge);
         events.purged(index, purge, found);
     }
 
@@ -286,22 +295,6 @@ final class Node implements AutoCloseable {
                 "the event journal",
                 data.events(),
                 () -> new NodeEvents(config, raft, eviction, data.events(), Clock.systemUTC()));
-    }
-
-    private PredictionService startPrediction(DataDirectory data, RingObserver requests)
-            throws StartException {
-        var storage = new PredictionService.Storage(data.record());
-        return DataDirectory.expendable(
-                "the access record",
-                data.record(),
-                () ->
-                        new PredictionService(
-                                settings.prefetching(),
-                                storage,
-                                edge,
-                                requests,
-                                raft,
-                                events.objects()));
     }
 
     private Optional<AccessLog> openAccessLog() throws StartException {
@@ -325,9 +318,12 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Shows the routes to operators, and this edge's address and key to its peers. */
+    /**
+     * Shows the routes to operators and prediction, and this edge's address and key to its peers.
+     */
     void publish(Origins origins, ServerCertificate certificate) {
         operators.replaceOrigins(origins);
+        requests.purgedMany();
         events.projection().routes(origins.routes());
         membership.announce(
                 RaftSettings.edgeAddress(settings, edge.address().getPort()),

@@ -45,6 +45,7 @@ class NodeIT {
                     "raft",
                     "lease",
                     "certificate manager",
+                    "models",
                     "prediction",
                     "metrics",
                     "events");
@@ -137,8 +138,8 @@ class NodeIT {
         DAMAGED_SLAB(1, "cannot open the slab: "),
         DAMAGED_RAFT_DATA(2, "cannot open the Raft data: "),
         RAFT_PORT_IN_USE(2, "cannot listen on 127.0.0.1:"),
-        DAMAGED_ACCESS_RECORD(5, "cannot open the access record: "),
-        EDGE_PORT_IN_USE(6, "cannot listen on 127.0.0.1:");
+
+        EDGE_PORT_IN_USE(7, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;
@@ -167,7 +168,7 @@ class NodeIT {
                 case DAMAGED_SLAB -> damaged = replaceByFile("slab");
                 case DAMAGED_RAFT_DATA -> damaged = replaceByFile("raft");
                 case RAFT_PORT_IN_USE -> set("--raft-listen", "127.0.0.1:" + other.getLocalPort());
-                case DAMAGED_ACCESS_RECORD -> damaged = replaceByFile("record");
+
                 case EDGE_PORT_IN_USE -> set("--edge-listen", "127.0.0.1:" + other.getLocalPort());
             }
 

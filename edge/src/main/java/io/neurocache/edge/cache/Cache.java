@@ -128,6 +128,9 @@ public final class Cache {
     final SyntheticResponses responses;
     final OriginRecorder recorder;
 
+    /** When the last soft purge was applied; at first the start, as earlier ones are unknown. */
+    private volatile long softPurgeMillis;
+
     /**
      * Creates a cache. The caller closes the parts that it passes.
      *
@@ -158,6 +161,20 @@ public final class Cache {
 
         this.responses = new SyntheticResponses(clock);
         this.recorder = new OriginRecorder(history, clock);
+        this.softPurgeMillis = clock.millis();
+    }
+
+    /** Records that a soft purge is about to be applied. */
+    public void softPurged() {
+        softPurgeMillis = clock.millis();
+    }
+
+    /**
+     * Returns whether a soft purge may have covered a response. After a sweep, its head does not
+     * say.
+     */
+    boolean mayBeSoftPurged(StoredHead head) {
+        return head.freshness().responseTimeMillis() <= softPurgeMillis;
     }
 
     /** Serves a GET or HEAD request of a client or a peer. */

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Crawlers;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
@@ -11,6 +12,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
@@ -36,6 +38,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +171,19 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
         HitDecision decision =
                 HitDecision.of(verdict, reuse, leaseRule, source, directives.onlyIfCached());
         if (request.peer() != null) {
+            if (decision == HitDecision.SERVE
+                    && source == HitDecision.Source.ORIGIN
+                    && isRefresh()
+                    && attempts == 0
+                    && !Refresher.isYoung(freshness, now)) {
+                // The peer's own copy expires at the same time.
+                decision = HitDecision.SERVE_STALE;
+            }
             decision = decision.forPeer(source, directives.onlyIfCached());
+        } else if (decision == HitDecision.VALIDATE
+                && reuse == Reuse.STALE
+                && isGoodForCrawler(head, now)) {
+            decision = HitDecision.SERVE_STALE;
         } else if (decision == HitDecision.VALIDATE
                 && request.mayServeStale(directives, freshness, now)) {
             decision = decideDuringOutage();
@@ -182,6 +197,26 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
             countMiss(verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED);
             replace(decision, handle, head);
         }
+    }
+
+    /** Returns whether a peer has sent the request to refresh its own copy. */
+    private boolean isRefresh() {
+        return request.peer() != null && exchange.visitor().isPrefetching(head());
+    }
+
+    /** Returns whether the client is a crawler, and the route lets it have a stale response. */
+    private boolean isGoodForCrawler(StoredHead head, long nowMillis) {
+        Route route = request.route();
+        long limitMillis = route == null ? 0 : route.get(RouteKey.STALE_FOR_CRAWLERS).toMillis();
+        Freshness freshness = head.freshness();
+        return limitMillis > 0
+                && freshness.currentAgeMillis(nowMillis)
+                        < freshness.freshnessLifetimeMillis() + limitMillis
+                && !freshness.staleForbidden()
+                && head.status() == 200
+                && !cache.mayBeSoftPurged(head)
+                && Crawlers.matches(
+                        Objects.requireNonNullElse(head().fields().first("User-Agent"), ""));
     }
 
     /** Returns whether a purge that has left the table may have removed a response. */
@@ -229,7 +264,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
                     toFetch(),
                     eventLoop(),
                     new StaleResponse(handle, head, Fallback.ALLOWED),
-                    () -> {});
+                    _ -> {});
         }
         long ttl = head.freshness().ttlSeconds(cache.clock.millis());
         if (decision != HitDecision.SERVE) {
@@ -247,7 +282,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
                 SelectedResponse.published(store, handle, head, head().fields());
         // After a fill, the response is in the cache only because this request has waited for it.
         exchange.describe(attempts > 0 ? Outcome.MISS : ttl < 0 ? Outcome.STALE : Outcome.HIT, "");
-        exchange.selected(length, ttl);
+        selected(head, length);
         Responder.send(cache, exchange, request.peer(), response, new CacheStatus.Hit(ttl, detail));
     }
 
@@ -255,9 +290,24 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     private void respond(
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
         exchange.describe(source, upstream);
+        selected(response.head(), response.length());
+        // Of the peers whose refreshes share a fill, only the first has caused a request.
+        boolean isFree =
+                status instanceof CacheStatus.Forwarded forwarded
+                        && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED
+                        && isRefresh();
+        Responder.send(
+                cache,
+                exchange,
+                request.peer(),
+                response,
+                isFree ? new CacheStatus.Hit(0, "") : status);
+    }
+
+    private void selected(StoredHead head, long length) {
         exchange.selected(
-                response.length(), response.head().freshness().ttlSeconds(cache.clock.millis()));
-        Responder.send(cache, exchange, request.peer(), response, status);
+                Refresher.freshMillis(head.freshness(), cache.clock.millis()),
+                Refresher.lifetimeMillis(head, length));
     }
 
     /** Continues with a stored response that cannot be served as it is. */
@@ -291,6 +341,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     private void countMiss(MissReason reason) {
         if (attempts == 0 && request.peer() == null) {
             exchange.missed(reason);
+            cache.observer.missed(key(), request.route(), head(), exchange.visitor());
         }
     }
 

@@ -242,6 +242,10 @@ public final class RouteKey<T> {
     public static final RouteKey<Duration> STALE_IF_UNREACHABLE =
             scalar("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
 
+    /** How long a stale response is served to crawlers without validation. */
+    public static final RouteKey<Duration> STALE_FOR_CRAWLERS =
+            scalar("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);
+
     /** How stored responses are used while the edge has no lease. */
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE, WhenPartitioned.values());

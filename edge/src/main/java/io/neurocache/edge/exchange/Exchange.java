@@ -142,8 +142,8 @@ public interface Exchange {
      */
     default void describe(Outcome source, String upstream) {}
 
-    /** Sets the size and the remaining lifetime of the stored response in the record. */
-    default void selected(long objectBytes, long ttlSeconds) {}
+    /** Reports {@link RequestRecord#freshMillis} and {@link RequestRecord#lifetimeMillis}. */
+    default void selected(long freshMillis, long lifetimeMillis) {}
 
     /** Sets why the cache cannot serve the request in the record. The last call counts. */
     default void missed(MissReason reason) {}

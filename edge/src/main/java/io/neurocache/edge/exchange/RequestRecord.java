@@ -64,13 +64,13 @@ public interface RequestRecord {
         return "";
     }
 
-    /** Returns the size of the whole stored body, even if only a part is sent; -1 if unknown. */
-    default long objectBytes() {
-        return -1;
+    /** Returns for how long the response will be served without a wait; 0 if it is not stored. */
+    default long freshMillis() {
+        return 0;
     }
 
-    /** Returns for how long the response stays fresh; 0 if it is stale or not stored. */
-    default int ttlSeconds() {
+    /** Returns the same for the time right after a refresh; 0 if it is not refreshed. */
+    default long lifetimeMillis() {
         return 0;
     }
 }

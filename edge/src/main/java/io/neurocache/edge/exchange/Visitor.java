@@ -6,6 +6,7 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.StructuredDictionary.Item;
 import io.neurocache.edge.http.StructuredDictionary.StringItem;
@@ -132,6 +133,11 @@ public record Visitor(
         StringBuilder text = new StringBuilder(NetUtil.toAddressString(address));
         proxies.forEach(proxy -> text.append(", ").append(NetUtil.toAddressString(proxy)));
         return text.toString();
+    }
+
+    /** Returns whether a request is an edge's own prefetch. Browsers send the same field. */
+    public boolean isPrefetching(RequestHead request) {
+        return address.equals(NO_ADDRESS) && request.fields().contains("Sec-Purpose");
     }
 
     /**

@@ -10,6 +10,7 @@ import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -239,13 +241,15 @@ public final class ActiveFills {
      *
      * @param loop runs the fill; must be the current thread
      * @param stale a stored response to validate, or null. The caller keeps its reference
-     * @param whenClosed called when the fill is over, on any event loop
+     * @param whenClosed called when the fill is over, on any event loop. It gets {@link
+     *     Outcome#HIT} if no request was sent for this call, {@link Outcome#PEER} if a peer's cache
+     *     served it, and otherwise {@link Outcome#MISS}
      */
     public void refresh(
             FillRequest request,
             EventLoop loop,
             @Nullable StaleResponse stale,
-            Runnable whenClosed) {
+            Consumer<Outcome> whenClosed) {
         String key =
                 sharedKey(
                         request.key(),
@@ -258,7 +262,7 @@ public final class ActiveFills {
                         ? new Joined(newFill.get(), true)
                         : joinOrCreate(key, newFill);
         Fill fill = Objects.requireNonNull(joined.fill(), "a refresh always has a fill");
-        fill.whenClosed(whenClosed);
+        fill.whenClosed(() -> whenClosed.accept(joined.isNew() ? fill.outcome() : Outcome.HIT));
         if (joined.isNew()) {
             fill.start(null);
         }

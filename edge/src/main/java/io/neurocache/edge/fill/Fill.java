@@ -10,6 +10,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
@@ -443,6 +444,11 @@ final class Fill implements OriginListener {
 
     private ResponseSource source() {
         return ResponseSource.of(peerInfo(), call == null ? "" : call.upstream());
+    }
+
+    /** Returns what it has asked: nothing, a peer's cache, or an origin. */
+    Outcome outcome() {
+        return call == null ? Outcome.HIT : source().isPeerCache() ? Outcome.PEER : Outcome.MISS;
     }
 
     // ---- The response may be stored.

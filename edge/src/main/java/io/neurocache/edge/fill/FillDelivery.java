@@ -81,10 +81,10 @@ final class FillDelivery {
     void serve(Validation.Validated validated, ResponseSource source) {
         boolean isCurrent = purgeGuard.isCurrent();
         waiting.takeAll(
-                initiator -> serve(initiator, validated, source),
+                initiator -> serve(initiator, validated, source, CacheStatus.Sharing.NONE),
                 joined -> {
                     if (isCurrent && validated.isServableTo(joined.head().fields())) {
-                        serve(joined, validated, source);
+                        serve(joined, validated, source, CacheStatus.Sharing.COLLAPSED);
                     } else {
                         joined.retry();
                     }
@@ -92,8 +92,11 @@ final class FillDelivery {
     }
 
     private void serve(
-            WaitingRequest receiver, Validation.Validated validated, ResponseSource source) {
-        receiver.serve(validated.open(receiver.head().fields(), source, startNanos));
+            WaitingRequest receiver,
+            Validation.Validated validated,
+            ResponseSource source,
+            CacheStatus.Sharing sharing) {
+        receiver.serve(validated.open(receiver.head().fields(), source, sharing, startNanos));
     }
 
     /**

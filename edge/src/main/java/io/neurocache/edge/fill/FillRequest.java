@@ -69,8 +69,9 @@ public record FillRequest(
 
     /**
      * Returns the requests for the upstreams. Peers are asked only for objects that are not stored
-     * here at all. The origin itself is asked to validate a stored response, for responses that
-     * cannot be shared, and for objects that a peer requests from this edge.
+     * here at all, and by prefetches. They get no validators, because their 304 would lack the tags
+     * of their copy. The origin itself is asked to validate a stored response for a visitor, for
+     * responses that cannot be shared, and for objects that a peer requests from this edge.
      *
      * @param stored a response to validate, or null
      * @param usesPeers whether peers may be asked although there is an origin
@@ -78,11 +79,15 @@ public record FillRequest(
     FetchRequest toFetch(
             UpstreamRequestBuilder requests, @Nullable ResponseHead stored, boolean usesPeers) {
         RequestHead toOrigin = requests.shared(client, stored);
-        boolean mayAskPeers = stored == null && !skipsPeers && (usesPeers || origins == null);
+        boolean isWanted = stored == null || client.visitor().isPrefetching(head());
+        boolean mayAskPeers = isWanted && !skipsPeers && (usesPeers || origins == null);
         return new FetchRequest(
                 key(),
                 routeIdentity,
-                mayAskPeers ? requests.toPeers(client, toOrigin) : null,
+                mayAskPeers
+                        ? requests.toPeers(
+                                client, stored == null ? toOrigin : requests.shared(client, null))
+                        : null,
                 toOrigin,
                 origins,
                 caller());

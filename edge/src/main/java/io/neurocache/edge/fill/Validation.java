@@ -207,7 +207,11 @@ final class Validation implements AutoCloseable {
          * @param source where the confirmation came from
          * @param startNanos when the fill started
          */
-        FillResult open(Fields request, ResponseSource source, long startNanos) {
+        FillResult open(
+                Fields request,
+                ResponseSource source,
+                CacheStatus.Sharing sharing,
+                long startNanos) {
             slab().retain(handle);
             StoredHead head = StoredHead.of(meta);
             SelectedResponse response =
@@ -215,7 +219,8 @@ final class Validation implements AutoCloseable {
                             ? SelectedResponse.published(shared.store(), handle, head, request)
                             : SelectedResponse.published(
                                     shared.store(), handle, head, meta, request);
-            CacheStatus status = new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, "");
+            CacheStatus status =
+                    new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, sharing, "");
 
             return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos);
         }

@@ -1,6 +1,5 @@
 package io.neurocache.edge.insight;
 
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +9,6 @@ import org.jspecify.annotations.Nullable;
  * belongs to a site. If it has variants, the name means the one for a request without fields.
  */
 public interface CacheInspector {
-    /** Returns whether an object is stored and fresh. */
-    boolean isFresh(String name);
-
-    /** Returns whether an object's route allows prefetching it, and its origin is not failing. */
-    boolean mayPrefetch(String name);
 
     /** Returns how an object is stored, fresh or not; null if it is not. */
     @Nullable StoredObject find(String name);
@@ -43,16 +37,4 @@ public interface CacheInspector {
     record InUse(int fills, int unattended, int waiting, int objects, long pinnedBytes) {
         public static final InUse NOTHING = new InUse(0, 0, 0, 0, 0);
     }
-
-    /** Records a hit for the eviction policy only. */
-    void touch(String name);
-
-    /**
-     * Returns the beginning of a stored object if its Content-Type is wanted.
-     *
-     * @param id in the slab, as reported to an observer
-     * @param maxBytes of the body
-     * @return null if the ID now belongs to another object or the type is not wanted
-     */
-    @Nullable TextBody text(String name, int id, int maxBytes, Predicate<String> isWantedType);
 }

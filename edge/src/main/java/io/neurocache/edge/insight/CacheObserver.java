@@ -1,8 +1,13 @@
 package io.neurocache.edge.insight;
 
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.http.RequestHead;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Receives an event for each stored object and each prefetch. Called on event loops during
- * requests: implementations must return immediately, must not throw, and should not allocate.
+ * Receives an event for each stored object and each miss. Called on event loops during requests:
+ * implementations must return immediately, must not throw, and should not allocate.
  *
  * <p>An object is named by its {@linkplain io.neurocache.edge.rules.CacheKey key}.
  */
@@ -36,10 +41,9 @@ public interface CacheObserver {
     void stored(String key, int id, FillInfo how);
 
     /**
-     * A prefetch has ended.
+     * A visitor's request cannot be served from the cache, and starts to wait.
      *
-     * @param name of the object, as requested
-     * @param isStored whether the object is stored and fresh now
+     * @param route null if no route matches
      */
-    default void prefetched(String name, boolean isStored) {}
+    default void missed(String key, @Nullable Route route, RequestHead request, Visitor visitor) {}
 }

@@ -89,8 +89,8 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private @Nullable FieldChanges fieldChanges;
     private String upstream = "";
     private String key = "";
-    private long objectBytes = -1;
-    private int ttlSeconds;
+    private long freshMillis;
+    private long lifetimeMillis;
     private @Nullable Listener listener;
     private long heldBytes;
     private boolean isDisposed;
@@ -335,9 +335,9 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
-    public final void selected(long bytes, long ttl) {
-        objectBytes = bytes;
-        ttlSeconds = Math.clamp(ttl, 0, Integer.MAX_VALUE);
+    public final void selected(long fresh, long lifetime) {
+        freshMillis = fresh;
+        lifetimeMillis = lifetime;
     }
 
     @Override
@@ -451,13 +451,13 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
-    public final long objectBytes() {
-        return objectBytes;
+    public final long freshMillis() {
+        return freshMillis;
     }
 
     @Override
-    public final int ttlSeconds() {
-        return ttlSeconds;
+    public final long lifetimeMillis() {
+        return lifetimeMillis;
     }
 
     /** The channel became writable. */

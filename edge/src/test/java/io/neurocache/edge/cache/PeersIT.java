@@ -12,8 +12,10 @@ import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.BodyDigest;
+import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
@@ -512,6 +514,58 @@ class PeersIT {
                 origin.requests().stream().map(Conversation.Request::target).sorted().toList());
         for (Conversation.Request request : origin.requests()) {
             assertEquals("prefetch", request.field("Sec-Purpose"), "it can be told apart");
+        }
+    }
+
+    @Test
+    void edgesThatRefreshAnObjectSendOneConditionalRequest() throws Exception {
+        String key = "http://host.example/site/hot";
+        // The first response is in the last tenth of its lifetime.
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) ->
+                        with.send(
+                                request.field("If-None-Match") == null
+                                        ? FakeOrigin.lines(
+                                                "HTTP/1.1 200 OK",
+                                                "Cache-Control: max-age=6000",
+                                                "Age: 5500",
+                                                "ETag: \"1\"",
+                                                "Content-Length: 2",
+                                                "",
+                                                "v1")
+                                        : FakeOrigin.lines(
+                                                "HTTP/1.1 304 Not Modified",
+                                                "Age: 0",
+                                                "ETag: \"1\"",
+                                                "",
+                                                "")));
+        try (FakeOrigin aging = FakeOrigin.start(script)) {
+            for (EdgeRig rig : rigs) {
+                rig.edge().activate(new Routes(List.of(route(aging))));
+            }
+            for (EdgeRig rig : rigs) {
+                assertTrue(rig.ask("GET", "host.example", "/site/hot").endsWith("v1"));
+            }
+            List<CompletableFuture<CacheRefresher.Result>> results = new ArrayList<>();
+            for (EdgeRig rig : rigs) {
+                Await.until(
+                        () -> rig.edge().refresher().state(key) == CacheRefresher.State.FRESH,
+                        () -> "not stored");
+            }
+            for (EdgeRig rig : rigs) {
+                results.add(new CompletableFuture<>());
+                rig.edge().refresher().refresh(key, results.getLast()::complete);
+            }
+            int charged = 0;
+            for (CompletableFuture<CacheRefresher.Result> result : results) {
+                assertTrue(
+                        result.get(1, TimeUnit.MINUTES).freshMillis() > 5_000_000,
+                        result.get().toString());
+                charged += result.get().source() == Outcome.MISS ? 1 : 0;
+            }
+            assertEquals(1, charged);
+            assertEquals(2, aging.requests().size());
+            assertEquals("\"1\"", aging.requests().getLast().field("If-None-Match"));
         }
     }
 

@@ -71,7 +71,7 @@ public final class VirtualEdge implements AutoCloseable {
 
     public static VirtualEdge start(Path folder, Routes routes, Limits limits, long slabBytes)
             throws IOException {
-        return new VirtualEdge(folder, routes, limits, slabBytes, null, LruPolicy::new);
+        return new VirtualEdge(folder, routes, limits, slabBytes, null, Hooks.DEFAULT);
     }
 
     /** Starts an edge in a cluster that the test controls. */
@@ -88,14 +88,36 @@ public final class VirtualEdge implements AutoCloseable {
             long slabBytes,
             Function<PurgeExecutor, Cluster> cluster)
             throws IOException {
-        return new VirtualEdge(folder, routes, limits, slabBytes, cluster, LruPolicy::new);
+        return new VirtualEdge(folder, routes, limits, slabBytes, cluster, Hooks.DEFAULT);
     }
 
     /** Starts a standalone edge with an eviction policy. */
     public static VirtualEdge startKeeping(
             Path folder, Routes routes, Function<ObjectWords, EvictionPolicy> policy)
             throws IOException {
-        return new VirtualEdge(folder, routes, Limits.DEFAULTS, EdgeRig.SLAB_BYTES, null, policy);
+        return new VirtualEdge(
+                folder,
+                routes,
+                Limits.DEFAULTS,
+                EdgeRig.SLAB_BYTES,
+                null,
+                new Hooks(policy, EdgeObservers.NONE));
+    }
+
+    /** Starts an edge with observers, in a cluster that the test controls. */
+    public static VirtualEdge startObserved(Path folder, Routes routes, EdgeObservers observers)
+            throws IOException {
+        return new VirtualEdge(
+                folder,
+                routes,
+                Limits.DEFAULTS,
+                EdgeRig.SLAB_BYTES,
+                edge -> new FakeCluster(edge::apply),
+                new Hooks(LruPolicy::new, observers));
+    }
+
+    private record Hooks(Function<ObjectWords, EvictionPolicy> policy, EdgeObservers observers) {
+        static final Hooks DEFAULT = new Hooks(LruPolicy::new, EdgeObservers.NONE);
     }
 
     private VirtualEdge(
@@ -104,7 +126,7 @@ public final class VirtualEdge implements AutoCloseable {
             Limits limits,
             long slabBytes,
             @Nullable Function<PurgeExecutor, Cluster> clusterOf,
-            Function<ObjectWords, EvictionPolicy> policy)
+            Hooks hooks)
             throws IOException {
         lastStop = folder.resolve("last-stop");
         Instant start =
@@ -133,11 +155,11 @@ public final class VirtualEdge implements AutoCloseable {
                 new EdgeCore(
                         config,
                         new EdgeCore.Storage(
-                                SlabConfig.of(folder.resolve("slab"), slabBytes), policy),
+                                SlabConfig.of(folder.resolve("slab"), slabBytes), hooks.policy),
                         new EdgeCore.Outside(environment, time.loop(), origins, peers),
                         cluster,
                         new LocalCatalog(cluster),
-                        EdgeObservers.NONE);
+                        hooks.observers);
         edge.activate(routes);
         server =
                 new MemoryServer(

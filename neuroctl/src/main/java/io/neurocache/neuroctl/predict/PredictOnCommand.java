@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "predict on",
-        header = "Let all nodes prefetch, also those that were started with --prefetch off.",
+        header = "Let all nodes prefetch, also those that have a --prefetch-budget of 0.",
         footer = "neuroctl predict on")
 public final class PredictOnCommand implements Action {
     @Override

@@ -154,10 +154,11 @@ public final class Options {
         Value objective = Value.NONE;
 
         @Option(
-                names = "--prefetch",
-                paramLabel = "MODE",
-                description = "Prefetching: off, thrifty or normal. Default: thrifty.")
-        Value prefetch = Value.NONE;
+                names = "--prefetch-budget",
+                paramLabel = "PERCENT",
+                description =
+                        "Extra requests for each origin to keep the cache warm. Default: 25%%.")
+        Value prefetchBudget = Value.NONE;
     }
 
     static final class EdgeGroup {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param slabBytes size of the cache
  * @param eviction the eviction policy
  * @param objective what the learned eviction policy maximizes
- * @param prefetching how aggressively the edge prefetches
+ * @param prefetchBudget limits prefetching
  * @param raftListen listen address of the Raft port
  * @param raftSecurity secret and TLS files of the Raft port; required unless it listens on loopback
  * @param nodes all nodes including this one; empty for a standalone node
@@ -45,7 +45,7 @@ public record Settings(
         long slabBytes,
         Eviction eviction,
         CacheObjective objective,
-        PrefetchMode prefetching,
+        PrefetchBudget prefetchBudget,
         HostPort raftListen,
         SecurityFiles raftSecurity,
         List<Nodes.Member> nodes,
@@ -166,7 +166,7 @@ public record Settings(
         line.append(" slab-size=").append(Units.formatSize(slabBytes));
         line.append(" eviction=").append(eviction.label());
         line.append(" objective=").append(Values.label(objective));
-        line.append(" prefetch=").append(prefetching.label());
+        line.append(" prefetch-budget=").append(prefetchBudget);
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));
         line.append(" raft-listen=").append(raftListen);

@@ -68,7 +68,10 @@ final class SettingsReader {
                         slabBytes,
                         eviction,
                         objective(eviction),
-                        choice(options.cache.prefetch, PrefetchMode.THRIFTY),
+                        value(
+                                options.cache.prefetchBudget,
+                                PrefetchBudget::parse,
+                                PrefetchBudget.DEFAULT),
                         raftListen(nodes, id, nodesFile, raftSecurity),
                         raftSecurity,
                         nodes.list(),

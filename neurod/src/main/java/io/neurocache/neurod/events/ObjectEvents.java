@@ -1,13 +1,12 @@
 package io.neurocache.neurod.events;
 
-import io.neurocache.base.LruTable;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
 import io.neurocache.neurod.events.journal.EventBody;
 import io.neurocache.neurod.prediction.PredictionListener;
-import io.neurocache.predict.prefetch.PrefetchCache;
+import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -17,9 +16,8 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     private static final int PER_SECOND = 50;
     private static final int MAX_NAMES = 4;
     private static final int MAX_KEY_CHARS = 256;
-    private static final int MAX_PREFETCHES_BYTES = 1 << 20;
+
     private static final double MICROS_PER_MILLI = 1_000;
-    private static final double NANOS_PER_MILLI = 1e6;
 
     final CacheEvents.Keys keys = new CacheEvents.Keys(new TopKeys(), new TopKeys());
 
@@ -28,12 +26,9 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     private final EventSampler fills = new EventSampler(PER_SECOND);
     private final EventSampler evictions = new EventSampler(PER_SECOND);
     private final EventSampler prefetches = new EventSampler(PER_SECOND);
-    private final EventSampler prefetchEnds = new EventSampler(PER_SECOND);
+
     private final EventSampler purges = new EventSampler(PER_SECOND);
     private final ThreadLocal<Integer> evictionSample = ThreadLocal.withInitial(() -> 1);
-
-    /** Start times of recent prefetches, by key; guarded by itself. */
-    private final LruTable<Long> startNanos = new LruTable<>(MAX_PREFETCHES_BYTES);
 
     ObjectEvents(String policy, Consumer<EventBody> publisher) {
         this.policy = policy;
@@ -72,41 +67,16 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     }
 
     @Override
-    public void answered(String key, boolean isHit) {
+    public void served(String key, boolean isHit) {
         (isHit ? keys.hits() : keys.misses()).add(key);
     }
 
-    /** The odds are NaN for the refresh of an object that is about to become stale. */
     @Override
-    public void prefetchStarted(String key, float odds) {
-        long now = System.nanoTime();
-        synchronized (startNanos) {
-            startNanos.put(key, now, 2 * Long.BYTES);
-        }
-        int represented = prefetches.sample(now);
+    public void prefetchStarted(String key, Reason reason, double worth) {
+        int represented = prefetches.sample(System.nanoTime());
         if (represented > 0) {
-            String reason = Float.isNaN(odds) ? "refresh" : "session";
-            publisher.accept(new EventBody.PrefetchStarted(shown(key), odds, reason, represented));
-        }
-    }
-
-    @Override
-    public void ended(String key, PrefetchCache.End end) {
-        long now = System.nanoTime();
-        Long started;
-        synchronized (startNanos) {
-            started = startNanos.remove(key);
-        }
-        int represented = prefetchEnds.sample(now);
-        if (represented > 0) {
-            double lead =
-                    started == null || end == PrefetchCache.End.UNUSED
-                            ? Double.NaN
-                            : (now - started) / NANOS_PER_MILLI;
-            boolean isUsed = end != PrefetchCache.End.UNUSED;
-            boolean isLate = end == PrefetchCache.End.LATE;
-            publisher.accept(
-                    new EventBody.PrefetchEnded(shown(key), isUsed, isLate, lead, represented));
+            String why = reason.name().toLowerCase(Locale.ROOT);
+            publisher.accept(new EventBody.PrefetchStarted(shown(key), worth, why, represented));
         }
     }
 

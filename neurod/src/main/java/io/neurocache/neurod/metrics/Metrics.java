@@ -46,7 +46,6 @@ final class Metrics {
         tables();
         storage(section("storage"));
         prefetching(section("predict"));
-        learning(section("predict"));
         models(section("predict"));
         eviction(section("predict"));
         tlsAndEvents(new Section(all, "tls", PREFIX), section("wire"));
@@ -239,91 +238,69 @@ final class Metrics {
     }
 
     private static void prefetching(Section predict) {
-        predict.json("prefetching", "Active prefetch mode.", s -> s.prediction.prefetching());
+        predict.json(
+                "prefetching",
+                "Whether prefetching is on or off.",
+                s -> s.prediction.budget() > 0 ? "on" : "off");
+        predict.gauge(
+                "budget",
+                "Extra requests that each origin may get, as a share.",
+                s -> s.prediction.budget());
+        predict.counter(
+                "waits",
+                "Requests for cacheable objects that waited for an origin.",
+                s -> s.prediction.total().with().waits());
+        predict.counter(
+                "waits_without",
+                "The same without prefetching.",
+                s -> s.prediction.total().without().waits());
+        predict.counter(
+                "wait_seconds",
+                "Time that these requests waited.",
+                s -> s.prediction.total().with().waitedSeconds());
+        predict.counter(
+                "wait_seconds_without",
+                "The same without prefetching.",
+                s -> s.prediction.total().without().waitedSeconds());
+        predict.counter(
+                "origin_requests",
+                "Requests for cacheable objects that this node caused at origins.",
+                s -> s.prediction.total().with().originRequests());
+        predict.counter(
+                "origin_requests_without",
+                "The same without prefetching.",
+                s -> s.prediction.total().without().originRequests());
+        predict.json(
+                "origins",
+                "These six and the price of a refresh, by origin.",
+                Sample::warmingByOrigin);
         predict.counter(
                 "prefetches",
-                "Objects prefetched or refreshed by prediction.",
-                s -> s.prefetches.prefetches());
+                "Objects prefetched by prediction.",
+                s ->
+                        s.prediction.total().refreshes()
+                                + s.prediction.total().pageFetches()
+                                + s.prediction.total().purgeFetches());
         predict.counter(
                 "refreshes",
-                "Cached objects refreshed before they became stale.",
-                s -> s.prefetches.refreshes());
+                "Of these, before they expired.",
+                s -> s.prediction.total().refreshes());
+        predict.counter(
+                "page_prefetches",
+                "Of these, with their page.",
+                s -> s.prediction.total().pageFetches());
+        predict.counter(
+                "purge_prefetches",
+                "Of these, after a purge.",
+                s -> s.prediction.total().purgeFetches());
         predict.counter(
                 "prefetch_hits",
-                "Prefetched objects that were requested.",
-                s -> s.prefetches.used());
-        predict.counter(
-                "prefetch_late",
-                "Prefetches that were requested before they completed.",
-                s -> s.prefetches.late());
-        predict.counter(
-                "prefetch_unused",
-                "Prefetches that failed or were never requested.",
-                s -> s.prefetches.unused());
-        predict.counter("prefetch_bytes", "Bytes prefetched.", s -> (long) s.prefetches.bytes());
-        predict.counter(
-                "wasted_bytes",
-                "Bytes of unused prefetches.",
-                s -> (long) s.prefetches.wastedBytes());
-        predict.counter(
-                "touched",
-                "Cached objects kept because a request was predicted.",
-                s -> s.prefetches.touched());
-        predict.gauge(
-                "precision",
-                "Share of useful prefetches among the last 500.",
-                s ->
-                        s.prefetches.used() + s.prefetches.late() + s.prefetches.unused() == 0
-                                ? null
-                                : s.prefetches.precision());
-        predict.gauge(
-                "coverage",
-                "Share of misses that prefetching avoided.",
-                s -> (double) s.prefetches.used() / (s.prefetches.used() + s.pipeline.misses()));
-        predict.gauge(
-                "hit_ratio_gain",
-                "Estimated hit ratio gained by prefetching.",
-                s -> s.pipeline.gain());
-        predict.gauge(
-                "hit_ratio_without",
-                "Estimated hit ratio without prefetching.",
-                s -> s.pipeline.hitRatioWithout());
-        predict.gauge(
-                "paused",
-                "1 while prefetching is paused because it was not worthwhile.",
-                s -> s.prefetches.isPaused() ? 1 : 0);
-        predict.counter("pauses", "Times prefetching paused itself.", s -> s.prefetches.pauses());
-        predict.counter(
-                "over_budget",
-                "Predictions skipped because the byte budget was used up.",
-                s -> s.prefetches.overBudget());
-        predict.counter(
-                "busy", "Predictions skipped because the node was busy.", s -> s.prefetches.busy());
-    }
-
-    private static void learning(Section predict) {
-
-        predict.counter("steps", "Requests used for learning.", s -> s.pipeline.steps());
-        predict.gauge(
-                "followed",
-                "Share of clients whose sessions are tracked.",
-                s -> s.pipeline.sampledClients());
-        predict.counter("links", "Links found in cached pages.", s -> s.pipeline.links());
+                "Of these, used by a request.",
+                s -> s.prediction.total().usedFetches());
         predict.counter(
                 "events_dropped",
                 "Events dropped because prediction was too slow.",
                 s -> s.prediction.dropped());
-        predict.counter(
-                "recorded", "Responses written to the access record.", s -> s.pipeline.recorded());
-        predict.counter(
-                "not_recorded",
-                "Responses missing from the access record.",
-                s -> s.pipeline.notRecorded());
-        predict.add(
-                Metric.Type.SUMMARY,
-                "inference_seconds{quantile}",
-                "Time to learn from a response and rank the next objects, off the hit path.",
-                s -> Sample.quantiles(s.prediction.steps(), 1e-3));
     }
 
     private static void models(Section predict) {

@@ -14,8 +14,6 @@ import io.neurocache.neurod.health.NodeCheck;
 import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.predict.pipeline.PredictionPipelineStats;
-import io.neurocache.predict.prefetch.PrefetchStats;
 import io.neurocache.slab.SlabStats;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,8 +56,6 @@ final class Sample {
     final NodeStatus raft;
     final long leaseLostNanos;
     final PredictionStatus prediction;
-    final PredictionPipelineStats pipeline;
-    final PrefetchStats prefetches;
 
     final Map<String, RouteTraffic> routes;
     final RouteTraffic total;
@@ -84,8 +80,6 @@ final class Sample {
         raft = parts.raft().status();
         leaseLostNanos = parts.cluster().lostForNanos();
         prediction = parts.prediction().status();
-        pipeline = prediction.stats();
-        prefetches = pipeline.prefetches();
 
         guard = parts.eviction().guardStats().orElse(null);
         routes = edge.traffic().routes();
@@ -154,6 +148,25 @@ final class Sample {
             String health,
             @Nullable Long since,
             String reason) {}
+
+    Map<String, Map<String, Number>> warmingByOrigin() {
+        Map<String, Map<String, Number>> rows = new LinkedHashMap<>();
+        prediction.origins().stream()
+                .sorted(Comparator.comparingLong(origin -> -origin.without().waits()))
+                .limit(MAX_LISTED)
+                .forEach(each -> {
+                    Map<String, Number> row = new LinkedHashMap<>();
+                    row.put("waits", each.with().waits());
+                    row.put("waits_without", each.without().waits());
+                    row.put("wait_seconds", each.with().waitedSeconds());
+                    row.put("wait_seconds_without", each.without().waitedSeconds());
+                    row.put("origin_requests", each.with().originRequests());
+                    row.put("origin_requests_without", each.without().originRequests());
+                    row.put("price", each.price());
+                    rows.put(each.origin(), row);
+                });
+        return rows;
+    }
 
     static Map<String, Long> outcomes(RouteTraffic traffic) {
         return map(Outcome.GROUPS, traffic::requests);

@@ -1,18 +1,19 @@
 package io.neurocache.neurod.prediction;
 
-import io.neurocache.predict.prefetch.PrefetchCache;
+import io.neurocache.predict.warm.WarmedCache.Reason;
 
 /**
- * Observes the input and the actions of prediction. Called on the prediction thread for every
- * response to a client; must return immediately.
+ * Observes the input and the actions of prediction. Called on the prediction thread; must return
+ * immediately.
  */
 public interface PredictionListener {
-    /** Called after a response was sent to a client. */
-    void answered(String key, boolean isHit);
+    /** Called for each GET of a visitor that got content on a cached route. */
+    void served(String key, boolean isHit);
 
-    /** Called like {@link PrefetchCache#prefetchStarted}. */
-    void prefetchStarted(String key, float odds);
-
-    /** Called like {@link PrefetchCache#prefetchEnded}. */
-    void ended(String key, PrefetchCache.End end);
+    /**
+     * Called when an object is prefetched.
+     *
+     * @param worth the visits that are expected during its next lifetime
+     */
+    void prefetchStarted(String key, Reason reason, double worth);
 }

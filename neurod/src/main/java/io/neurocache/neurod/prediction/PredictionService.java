@@ -3,112 +3,158 @@ package io.neurocache.neurod.prediction;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
-import io.neurocache.edge.Edge;
-import io.neurocache.neurod.config.PrefetchMode;
-import io.neurocache.predict.links.PageLinks;
-import io.neurocache.predict.nextkey.Ranker;
-import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.pipeline.EventConsumer;
-import io.neurocache.predict.pipeline.EventRing;
-import io.neurocache.predict.pipeline.PredictionPipeline;
-import io.neurocache.predict.pipeline.PredictionPipeline.Predictors;
-import io.neurocache.predict.record.AccessRecorder;
-import io.neurocache.predict.record.RecordLimits;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.neurod.config.PrefetchBudget;
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.warm.Forecast;
+import io.neurocache.predict.warm.OriginStats;
+import io.neurocache.predict.warm.Warmer;
 import io.neurocache.raft.ByteString;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Learns from client requests, records them, and prefetches what clients will probably request
- * next. Runs on its own thread, which stops with {@link #close}.
+ * Runs the prediction thread, which learns from requests and keeps the cache warm. It takes events
+ * four times a second while there are any, and otherwise sleeps until the next expiry. Its tables
+ * are created with the first request.
  */
 public final class PredictionService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PredictionService.class);
-    private static final int LINKS_BYTES = 4 << 20;
 
-    /**
-     * Maximum share of one core for learning, so that the edge keeps most of a two-core machine.
-     */
-    private static final double CORE_SHARE = .2;
+    private static final long BATCH_NANOS = (long) (Warmer.MAX_DELAY_SECONDS * 1e9);
 
+    /** The pause while fetches wait for the end of others. */
+    private static final long BACKLOG_NANOS = 20_000_000;
+
+    private static final int MAX_TASKS = 64;
     private static final int CHECK_SECONDS = 5;
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final EventRing ring;
-    private final PredictionPipeline predictionPipeline;
-    private final AccessRecorder recorder;
-
-    private final EventConsumer eventConsumer;
+    private final PrefetchBudget configured;
+    private final Agent agent;
+    private final EdgeCore edge;
+    private final RingObserver requests;
+    private final ClusterAccess cluster;
+    private final PredictionListener listener;
+    private final Queue<Consumer<EdgeWarmer>> tasks = new ArrayBlockingQueue<>(MAX_TASKS);
     private final Thread thread;
-
     private final ScheduledExecutorService checks =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("predict-switch").factory());
-    private final ClusterAccess cluster;
-    private final PrefetchMode configuredMode;
-    private volatile PrefetchMode prefetchMode;
+    private volatile PrefetchBudget budget;
+    private volatile List<OriginStats> stats = List.of();
+    private volatile boolean isClosed;
 
-    /**
-     * Where the service keeps its data.
-     *
-     * @param record the directory of the access record
-     */
-    public record Storage(Path record) {}
+    // Confined to the thread.
+    private @Nullable EdgeWarmer warmer;
+    private boolean hasFailed;
 
     /**
      * Starts the prediction thread.
      *
+     * @param agent is used on that thread only
      * @param requests observes the edge
      * @param listener observes the input and the actions
-     * @throws IOException if the directory of the record cannot be used
      */
     public PredictionService(
-            PrefetchMode prefetchMode,
-            Storage storage,
-            Edge edge,
+            PrefetchBudget budget,
+            Agent agent,
+            EdgeCore edge,
             RingObserver requests,
             ClusterAccess cluster,
-            PredictionListener listener)
-            throws IOException {
+            PredictionListener listener) {
+        this.configured = budget;
+        this.budget = budget;
+        this.agent = agent;
+        this.edge = edge;
+        this.requests = requests;
         this.cluster = cluster;
-        this.configuredMode = prefetchMode;
-        this.prefetchMode = prefetchMode;
-        ring = requests.ring();
-
-        recorder = AccessRecorder.open(storage.record(), RecordLimits.DEFAULT, new RecordedKeys());
-
-        PageLinks links = new PageLinks(LINKS_BYTES);
-
-        predictionPipeline =
-                new PredictionPipeline(
-                        new Predictors(() -> new Ranker(seededConfig(), List.of(links)), links),
-                        prefetchMode.config(),
-                        recorder,
-                        new EdgeCacheAccess(edge, cluster, ring, listener),
-                        CORE_SHARE,
-                        System::nanoTime);
-        eventConsumer = new EventConsumer(ring, new NotifyingEvents(predictionPipeline, listener));
-        thread = Thread.ofPlatform().daemon().name("predict").start(eventConsumer);
+        this.listener = listener;
+        thread = Thread.ofPlatform().daemon().name("predict").unstarted(this::run);
+        requests.setConsumer(thread);
+        thread.start();
     }
 
-    /** Uses a random seed, so that clients cannot choose keys that collide in the tables. */
-    private static RankerConfig seededConfig() {
-        RankerConfig defaults = RankerConfig.DEFAULT;
-        return new RankerConfig(
-                defaults.contexts(),
-                defaults.successors(),
-                defaults.keys(),
-                defaults.sessions(),
-                defaults.candidates(),
-                ThreadLocalRandom.current().nextLong());
+    private void run() {
+        while (!isClosed) {
+            try {
+                runOnce();
+            } catch (RuntimeException e) {
+                if (!hasFailed) {
+                    LOG.error("prediction has failed, and starts again without what it learned", e);
+                }
+                hasFailed = true;
+                warmer = null;
+                LockSupport.parkNanos(BATCH_NANOS);
+            }
+        }
+    }
+
+    /** Handles a batch, and waits for the next one. */
+    private void runOnce() {
+        EventRing ring = requests.startBatch();
+        if (ring == null) {
+            requests.sleep(Long.MAX_VALUE);
+            return;
+        }
+        EdgeWarmer current =
+                warmer == null ? new EdgeWarmer(edge, requests, agent, listener) : warmer;
+        warmer = current;
+        boolean isActive = current.runOnce(ring, budget.share());
+        stats = current.stats();
+        for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
+            tasks.remove().accept(current);
+        }
+        if (isActive) {
+            LockSupport.parkNanos(current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS);
+        } else {
+            requests.sleep(current.nanosToTimer());
+        }
+    }
+
+    /**
+     * Runs a task with the histories on the prediction thread. Their keys are those of {@code
+     * Slab.keyHash}, and their times those of {@link #now}.
+     *
+     * @return false if it will not run, because there was no request yet or too many tasks wait
+     */
+    public boolean execute(Consumer<Histories> task) {
+        return submit(current -> task.accept(current.histories));
+    }
+
+    private boolean submit(Consumer<EdgeWarmer> task) {
+        boolean isAccepted = requests.hasEvents() && tasks.offer(task);
+        if (isAccepted) {
+            requests.wake();
+        }
+        return isAccepted;
+    }
+
+    /** Returns the time of the histories, in seconds. */
+    public double now() {
+        return requests.nanos() / 1e9;
+    }
+
+    /** Returns the forecast for a cache key; empty if there is none, or not within seconds. */
+    public CompletableFuture<Optional<Forecast>> forecast(String key) {
+        CompletableFuture<Optional<Forecast>> result = new CompletableFuture<>();
+        if (!submit(current -> result.complete(current.forecast(key)))) {
+            result.complete(Optional.empty());
+        }
+        return result.completeOnTimeout(Optional.empty(), TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Starts to follow whether the cluster prefetches. */
@@ -118,54 +164,40 @@ public final class PredictionService implements AutoCloseable {
                         this::checkSwitch, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void switchPrefetching(Content state) {
-        String text = state instanceof Content.Value(ByteString value) ? value.text() : "";
-        PrefetchMode next = configuredMode.switched(text);
-        if (next != prefetchMode) {
-            prefetchMode = next;
-            predictionPipeline.limitPrefetches(next.config());
-            LOG.info("an operator has switched prefetching to {}", next.label());
-        }
-    }
-
     /** Catches errors, because an exception would cancel the periodic check. */
     private void checkSwitch() {
         try {
             cluster.readValue(
                     ModelNames.PREFETCHING_KEY, known -> known.ifPresent(this::switchPrefetching));
-
         } catch (RuntimeException e) {
             LOG.error("cannot check whether the cluster prefetches", e);
         }
     }
 
+    private void switchPrefetching(Content state) {
+        String text = state instanceof Content.Value(ByteString value) ? value.text() : "";
+        PrefetchBudget next = configured.switched(text);
+        if (!next.equals(budget)) {
+            budget = next;
+            LOG.info("an operator has switched prefetching, its budget is now {}", next);
+        }
+    }
+
     /** Returns the current status. It may be slightly out of date. */
     public PredictionStatus status() {
-        return new PredictionStatus(
-                prefetchMode.label(),
-                predictionPipeline.stats(),
-                predictionPipeline.steps(),
-                ring.dropped());
+        return new PredictionStatus(budget.share(), stats, requests.dropped());
     }
 
     @Override
     public void close() {
         checks.shutdownNow();
-        eventConsumer.close();
+        isClosed = true;
+        requests.wake();
         try {
-            if (!checks.awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                LOG.warn("the check did not stop in time");
+            if (!checks.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    || !thread.join(TIMEOUT)) {
+                LOG.warn("prediction did not stop in time");
             }
-
-            if (thread.join(STOP_TIMEOUT)) {
-                recorder.close();
-
-            } else {
-                LOG.warn(
-                        "the prediction thread did not stop in time, the last access records are"
-                                + " lost");
-            }
-
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,14 +1,18 @@
 package io.neurocache.neurod.prediction;
 
-import io.neurocache.base.Histogram;
-import io.neurocache.predict.pipeline.PredictionPipelineStats;
+import io.neurocache.predict.warm.OriginStats;
+import java.util.List;
 
 /**
  * The status of prediction.
  *
- * @param prefetching the active prefetch mode
- * @param steps the time to learn from a response and rank the next objects
+ * @param budget the extra requests that each origin may get, as a share; 0 while prefetching is off
+ * @param origins what warming has cost and saved, ordered by name
  * @param dropped events dropped because the queue was full
  */
-public record PredictionStatus(
-        String prefetching, PredictionPipelineStats stats, Histogram steps, long dropped) {}
+public record PredictionStatus(double budget, List<OriginStats> origins, long dropped) {
+    /** Returns the sum over all origins. */
+    public OriginStats total() {
+        return OriginStats.sum(origins);
+    }
+}

@@ -1,13 +1,12 @@
 /**
- * Runs the prediction pipeline in the daemon: connects it to the edge, the cluster and the event
- * bus.
+ * Keeps the edge's cache warm: passes its events to {@code predict.warm} on one thread, and starts
+ * the fetches that result.
  *
  * <pre>{@code
- * RingObserver requests = new RingObserver(CacheObserver.NONE);
+ * RingObserver requests = new RingObserver(CacheObserver.NONE, System::nanoTime);
  * var observers = new EdgeObservers(requests, evictions, requests::responseStarted, log);
  * Edge edge = Edge.open(..., observers);
- * PredictionService prediction =
- *         new PredictionService(mode, storage, edge, requests, cluster, listener);
+ * var prediction = new PredictionService(budget, agent, edge, requests, cluster, listener);
  * prediction.close(); // before the edge
  * }</pre>
  *

@@ -9,7 +9,6 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.edge.insight.CacheInspector;
-import io.neurocache.edge.insight.TextBody;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.raft.ByteString;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -71,15 +69,6 @@ class CatalogApiTest {
 
     /** A cache with one object or none. */
     private record OneObject(String name, @Nullable StoredObject stored) implements CacheInspector {
-        @Override
-        public boolean isFresh(String asked) {
-            return stored != null && stored.isFresh() && name.equals(asked);
-        }
-
-        @Override
-        public boolean mayPrefetch(String asked) {
-            return false;
-        }
 
         @Override
         public @Nullable StoredObject find(String asked) {
@@ -89,15 +78,6 @@ class CatalogApiTest {
         @Override
         public InUse inUse() {
             return InUse.NOTHING;
-        }
-
-        @Override
-        public void touch(String asked) {}
-
-        @Override
-        public @Nullable TextBody text(
-                String asked, int id, int maxBytes, Predicate<String> isWantedType) {
-            return null;
         }
     }
 

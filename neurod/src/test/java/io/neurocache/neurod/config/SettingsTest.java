@@ -298,10 +298,20 @@ final class SettingsTest {
 
     @Test
     void operatorsCanSwitchPrefetching() {
-        assertEquals(PrefetchMode.OFF, PrefetchMode.NORMAL.switched("off"));
-        assertEquals(PrefetchMode.NORMAL, PrefetchMode.NORMAL.switched("on"));
-        assertEquals(PrefetchMode.THRIFTY, PrefetchMode.OFF.switched("on"));
-        assertEquals(PrefetchMode.OFF, PrefetchMode.OFF.switched(""));
+        PrefetchBudget off = PrefetchBudget.parse("0");
+        PrefetchBudget large = PrefetchBudget.parse("100%");
+        assertEquals(off, large.switched("off"));
+        assertEquals(1, large.switched("on").share());
+        assertEquals(.25, off.switched("on").share());
+        assertEquals(off, off.switched(""));
+    }
+
+    @Test
+    void prefetchBudgetIsAPercentage() {
+        for (String text : List.of("25", "0.25", "-1%", "1001%", "thrifty")) {
+            flag("--prefetch-budget", text);
+            assertTrue(errors().getFirst().endsWith("must be between 0% and 1000%"), text);
+        }
     }
 
     @Test
@@ -311,8 +321,8 @@ final class SettingsTest {
         assertTrue(line.startsWith("id=1 data-dir=/home/me/"), line);
         assertTrue(
                 line.contains(
-                        " slab-size=1GiB eviction=learned objective=hits prefetch=thrifty nodes=1"
-                                + " "),
+                        " slab-size=1GiB eviction=learned objective=hits prefetch-budget=25%"
+                                + " nodes=1 "),
                 line);
         assertTrue(line.contains(" raft-listen=127.0.0.1:7000 raft-security=none "), line);
         assertTrue(line.contains(" edge-listen=127.0.0.1:8080 "), line);

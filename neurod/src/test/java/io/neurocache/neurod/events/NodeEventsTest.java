@@ -127,7 +127,7 @@ class NodeEventsTest {
                                                                     new EventBody.Vote(
                                                                             2, 1, 7, true,
                                                                             false))))))));
-            events.objects().answered("a", true);
+            events.objects().served("a", true);
             edge.traffic().responseEnded(EndedResponse.to("/"));
             Set<String> expected =
                     Set.of(

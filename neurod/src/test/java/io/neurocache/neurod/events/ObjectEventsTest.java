@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.insight.CacheObserver.FillInfo;
 import io.neurocache.edge.testing.Purges;
-import io.neurocache.predict.prefetch.PrefetchCache;
+import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,11 +47,10 @@ class ObjectEventsTest {
         events.stored(key, 7, new FillInfo(1, 0, 1));
         events.isWanted();
         events.evicted(key, 5);
-        events.prefetchStarted(key, .5f);
-        events.ended(key, PrefetchCache.End.USED);
+        events.prefetchStarted(key, Reason.PAGE, .5);
         events.purged(9, Purges.key(key), 1);
         List<EventRecorder.Event> all = recorder.drain();
-        assertEquals(5, all.size());
+        assertEquals(4, all.size());
         for (EventRecorder.Event event : all) {
             Object found =
                     event.type().equals("purge")
@@ -102,39 +101,11 @@ class ObjectEventsTest {
     }
 
     @Test
-    void publishesTheOddsAndTheOutcomeOfAPrefetch() {
-        events.prefetchStarted("a", .25f);
+    void publishesTheWorthAndTheReasonOfAPrefetch() {
+        events.prefetchStarted("a", Reason.EXPIRY, .25);
         assertEquals(
-                "\"key\":\"a\",\"score\":0.25,\"reason\":\"session\",\"sample\":1",
+                "\"key\":\"a\",\"score\":0.25,\"reason\":\"expiry\",\"sample\":1",
                 recorder.drainOne().members());
-        events.ended("a", PrefetchCache.End.USED);
-        EventRecorder.Event end = recorder.drainOne();
-        assertEquals(true, end.get("used"));
-        assertEquals(false, end.get("late"));
-        assertTrue((double) end.get("lead_ms") >= 0, end.members());
-    }
-
-    @Test
-    void aRefreshHasNoOdds() {
-        events.prefetchStarted("a", Float.NaN);
-        assertEquals(
-                "\"key\":\"a\",\"score\":null,\"reason\":\"refresh\",\"sample\":1",
-                recorder.drainOne().members());
-    }
-
-    @Test
-    void anUnusedOrUnknownPrefetchHasNoLeadTime() {
-        events.ended("unknown", PrefetchCache.End.LATE);
-        EventRecorder.Event late = recorder.drainOne();
-        assertEquals(true, late.get("late"));
-        assertEquals(true, late.get("used"));
-        assertEquals("null", late.get("lead_ms"));
-        events.prefetchStarted("a", .5f);
-        recorder.drain();
-        events.ended("a", PrefetchCache.End.UNUSED);
-        EventRecorder.Event unused = recorder.drainOne();
-        assertEquals(false, unused.get("used"));
-        assertEquals("null", unused.get("lead_ms"));
     }
 
     @Test
@@ -157,11 +128,5 @@ class ObjectEventsTest {
         assertEquals(List.of(), recorder.drainText());
         events.purged(43, Purges.key("a"), 1);
         assertEquals("keys", recorder.drainOne().get("scope"));
-    }
-
-    @Test
-    void doesNotPublishThatAPrefetchHasArrived() {
-        events.prefetched("a", true);
-        assertEquals(List.of(), recorder.drainText());
     }
 }

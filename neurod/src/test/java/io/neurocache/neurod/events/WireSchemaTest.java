@@ -31,8 +31,8 @@ class WireSchemaTest {
                 "fill|\"key\":\"a\",\"from\":\"heaven\",\"bytes\":1,\"ms\":1,\"sample\":1",
                 "fill|\"key\":\"a\",\"from\":\"peer\",\"bytes\":1,\"ms\":1,\"sample\":0",
                 "prefetch|\"key\":\"a\",\"sample\":1",
-                "prefetch|\"key\":\"a\",\"sample\":1,\"score\":1,\"reason\":\"session\",\"used\":true,"
-                    + "\"late\":true,\"lead_ms\":1",
+                "prefetch|\"key\":\"a\",\"sample\":1,\"score\":1,\"reason\":\"page\",\"used\":true,"
+                        + "\"late\":true,\"lead_ms\":1",
                 "hit|\"count\":0,\"bytes\":1,\"top\":[],\"p99_ms\":null",
                 "slab|\"cells\":1,\"base\":0,\"occ\":[256],\"cls\":[1]",
                 "slab|\"cells\":1,\"base\":0,\"occ\":[1],\"cls\":[-2]",

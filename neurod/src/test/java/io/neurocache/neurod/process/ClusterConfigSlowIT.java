@@ -78,12 +78,12 @@ class ClusterConfigSlowIT {
                 try (RaftClient client = cluster.client(Duration.ofSeconds(30))) {
                     client.put(ModelNames.PREFETCHING_KEY, ByteString.utf8(state));
                 }
-                String mode = state.equals("on") ? "thrifty" : "off";
+
                 for (int i = 0; i < 3; i++) {
                     NeurodProcess node = cluster.node(i);
                     cluster.await(
-                            () -> metrics(node).contains("\"prefetching\":\"" + mode + "\""),
-                            () -> "the node does not switch to " + mode);
+                            () -> metrics(node).contains("\"prefetching\":\"" + state + "\""),
+                            () -> "the node does not switch to " + state);
                 }
             }
         }

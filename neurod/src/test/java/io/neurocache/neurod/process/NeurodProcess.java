@@ -110,7 +110,7 @@ final class NeurodProcess implements AutoCloseable {
         command.addAll(ofTheJvm.getOrDefault(false, List.of()));
         ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
         // Prefetching is off by default, because it would affect counters.
-        builder.environment().put("NEURO_PREFETCH", "off");
+        builder.environment().put("NEURO_PREFETCH_BUDGET", "0");
         return new NeurodProcess(builder.start());
     }
 

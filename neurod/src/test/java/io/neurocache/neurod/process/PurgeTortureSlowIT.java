@@ -24,7 +24,7 @@ class PurgeTortureSlowIT {
     private static final int NODES = 3;
 
     /** Prefetched objects must not be older than a purge, either. */
-    private static final String PREFETCH = System.getProperty("purge.prefetch", "normal");
+    private static final String PREFETCH = System.getProperty("purge.prefetch", "100%");
 
     private static final String SECRET = "the-secret-of-a-cluster-in-a-test";
 
@@ -48,7 +48,7 @@ class PurgeTortureSlowIT {
                                 NeurodProcess.ALL_COMPILERS,
                                 "--origins",
                                 routes(origin),
-                                "--prefetch",
+                                "--prefetch-budget",
                                 PREFETCH)) {
             PurgeTraffic traffic = new PurgeTraffic(cluster, origin);
             judge(cluster, traffic, random -> killAndPause(cluster, traffic, random));
@@ -69,7 +69,7 @@ class PurgeTortureSlowIT {
                                 NeurodProcess.ALL_COMPILERS,
                                 "--origins",
                                 routes(origin),
-                                "--prefetch",
+                                "--prefetch-budget",
                                 PREFETCH,
                                 "--raft-secret-file",
                                 secret.toString())) {

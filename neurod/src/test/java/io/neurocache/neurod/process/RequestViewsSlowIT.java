@@ -129,7 +129,6 @@ class RequestViewsSlowIT {
                 compareJson(node, own);
                 compareEvents(node, own);
                 compareExplain(node, own);
-                comparePrediction(node, own);
             }
         }
     }
@@ -345,14 +344,6 @@ class RequestViewsSlowIT {
                     }
                     return shown;
                 });
-    }
-
-    private static void comparePrediction(NeurodProcess node, List<Seen> own) throws Exception {
-        long served =
-                own.stream()
-                        .filter(each -> each.method().equals("GET") && each.status() < 400)
-                        .count();
-        assertEventually(served, () -> node.metric("recorded"));
     }
 
     private static String text(NeurodProcess node, String path) throws Exception {

@@ -106,7 +106,10 @@ final class KnownObject {
         isShared |= client != firstClient;
         lifetime = response.lifetimeSeconds();
         Source source = response.source();
-        if (source == Source.CACHE || source == Source.ORIGIN) {
+        // A request that joins a refresh gets what that gets from a peer.
+        if (source == Source.CACHE
+                || source == Source.ORIGIN
+                || (source == Source.PEER && fetch != null)) {
             compare(response, budget, now);
         } else {
             isWarmed = false;

@@ -107,16 +107,6 @@ public sealed interface EventBody {
     record PrefetchStarted(String key, @Measured double score, String reason, int sample)
             implements EventBody {}
 
-    /** It is known whether a prefetch was useful. */
-    @JsonTypeName("prefetch")
-    record PrefetchEnded(
-            String key,
-            boolean used,
-            boolean late,
-            @JsonProperty("lead_ms") @Measured double leadMillis,
-            int sample)
-            implements EventBody {}
-
     /** Another eviction policy is active. */
     @JsonTypeName("policy")
     record Policy(String name, String action, @Measured double reward, boolean fallback)

@@ -1,13 +1,8 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.evaluation.NextKeyReport;
-import io.neurocache.predict.nextkey.RankerConfig;
-import io.neurocache.predict.trace.Trace;
-import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -44,15 +39,12 @@ import picocli.CommandLine.Parameters;
             "",
             "For research:",
             "  neurod replay trace.csv.gz --sizes 1%%,10%% --policies all -o csv",
-            "  neurod replay access.log --predict ",
             "",
         })
 public final class ReplayMain {
     private static final int INVALID_USAGE = 2;
 
-    @Parameters(
-            paramLabel = "FILE",
-            description = "Access logs, traces, or record/ directories of nodes.")
+    @Parameters(paramLabel = "FILE", description = "Access logs or traces.")
     List<Path> files = List.of();
 
     @Option(
@@ -129,11 +121,6 @@ public final class ReplayMain {
     Optional<Path> plot = Optional.empty();
 
     @Option(
-            names = "--predict",
-            description = "Evaluate the prediction of the next object instead.")
-    boolean isPredict;
-
-    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Print this help.")
@@ -199,20 +186,7 @@ public final class ReplayMain {
                         output,
                         plot);
 
-        return isPredict ? predict(out, err) : Replay.run(options, out, err, new ProgressLine(err));
-    }
-
-    /** Reports how well the next object is predicted. */
-    private int predict(PrintStream out, PrintStream err) throws IOException {
-
-        List<List<String>> rows = new ArrayList<>();
-        for (Path file : files) {
-            Trace trace = TraceReader.read(file);
-            err.println(trace.name() + ": " + trace.requests() + " requests");
-            rows.addAll(NextKeyReport.rows(trace, RankerConfig.DEFAULT));
-        }
-        TableWriter.write(output, NextKeyReport.HEADER, rows, out);
-        return Replay.OK;
+        return Replay.run(options, out, err, new ProgressLine(err));
     }
 
     private static int invalidUsage(PrintStream err, String message) {

@@ -2,7 +2,6 @@ package io.neurocache.predict.trace;
 
 import io.neurocache.base.Check;
 import io.neurocache.predict.accesslog.LogEntry;
-import io.neurocache.predict.record.AccessRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -18,7 +17,7 @@ import java.util.Map;
  */
 public final class TraceBuilder {
     /** The size of an object if a request does not include it. */
-    public static final long NO_SIZE = AccessRecord.UNKNOWN_BYTES;
+    public static final long NO_SIZE = -1;
 
     private static final int NO_LIMIT = Integer.MAX_VALUE;
     private static final int REMOVED = Trace.NO_KEY;
@@ -120,16 +119,6 @@ public final class TraceBuilder {
         if (isLastKept) {
             source[requests - 1] = keys.find(referrer) << 1 | (isCrawler ? 1 : 0);
         }
-    }
-
-    /** Adds a daemon's access record. */
-    void add(AccessRecord access) {
-        add(
-                access.millis() / 1_000,
-                Integer.toHexString(access.client()).getBytes(StandardCharsets.UTF_8),
-                access.key().getBytes(StandardCharsets.UTF_8),
-                access.bytes(),
-                access.waitedMicros() == 0 ? LogEntry.UNKNOWN : access.waitedMicros());
     }
 
     /** Adds a request; {@code took} is in microseconds, or {@link LogEntry#UNKNOWN}. */

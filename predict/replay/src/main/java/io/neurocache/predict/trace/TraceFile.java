@@ -34,6 +34,9 @@ final class TraceFile implements Closeable {
         if (isStdin(file)) {
             return new TraceFile(null, unzipped(System.in));
         }
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is a directory; name the files in it");
+        }
         String program = program(file);
         if (!program.isEmpty()) {
             return new TraceFile(null, new ProgramOutput(program, file));

@@ -1,12 +1,10 @@
 package io.neurocache.predict.trace;
 
 import io.neurocache.predict.accesslog.LogFormat;
-import io.neurocache.predict.record.AccessRecords;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  *       required; the first invalid line is an error;
  *   <li>access logs in the formats of {@link LogFormat}; some invalid lines are counted and
  *       skipped;
- *   <li>either of them compressed by gzip, or by zstd, xz or bzip2 if that program is installed;
- *   <li>a directory with a daemon's access records.
+ *   <li>either of them compressed by gzip, or by zstd, xz or bzip2 if that program is installed.
  * </ul>
  *
  * <p>Safe from any thread.
@@ -47,15 +44,13 @@ public final class TraceReader {
     }
 
     /**
-     * Reads a file or a directory of access records completely.
+     * Reads a file completely.
      *
      * @throws TraceException if it has none of the supported formats, or contains an invalid line
      * @throws IOException if it cannot be read
      */
     public static Trace read(Path file) throws IOException {
-        if (Files.isDirectory(file)) {
-            return readRecords(file);
-        }
+
         try (TraceFile source = TraceFile.open(file)) {
             return read(nameOf(file), source.in());
         }
@@ -91,11 +86,7 @@ public final class TraceReader {
         TraceReader reader = new TraceReader(notation, progress);
         List<Trace> traces = new ArrayList<>();
         for (Path file : files) {
-            if (Files.isDirectory(file)) {
-                traces.add(readRecords(file));
-            } else {
-                reader.read(file, traces);
-            }
+            reader.read(file, traces);
         }
         TraceBuilder log = reader.log;
         if (log != null) {
@@ -132,18 +123,6 @@ public final class TraceReader {
         } catch (ZipException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
         }
-    }
-
-    /** Reads a daemon's access records, even while it is writing. */
-    private static Trace readRecords(Path directory) throws IOException {
-        TraceBuilder trace = new TraceBuilder(nameOf(directory));
-        if (AccessRecords.read(directory, trace::add) == 0) {
-            throw new TraceException(
-                    trace.name,
-                    1,
-                    "no access records in this directory; to read logs, name the files");
-        }
-        return trace.build();
     }
 
     private static String skipped(TraceBuilder log) {

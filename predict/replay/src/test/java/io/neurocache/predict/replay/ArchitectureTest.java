@@ -11,7 +11,6 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(
         packages = {
             "io.neurocache.predict.accesslog",
-            "io.neurocache.predict.evaluation",
             "io.neurocache.predict.replay",
             "io.neurocache.predict.trace"
         },
@@ -27,7 +26,6 @@ class ArchitectureTest {
                     .resideInAnyPackage(
                             "io.neurocache.slab",
                             "io.neurocache.predict.eviction",
-                            "io.neurocache.predict.evaluation",
                             "io.neurocache.predict.replay",
                             "io.neurocache.predict.trace");
 
@@ -39,29 +37,5 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
-                            "io.neurocache.predict.eviction",
-                            "io.neurocache.predict.evaluation",
-                            "io.neurocache.predict.replay");
-
-    @ArchTest
-    static final ArchRule evaluationsDoNotDependOnTheReplay =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.neurocache.predict.evaluation")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("io.neurocache.predict.replay");
-
-    /** Their results are the same on every machine. */
-    @ArchTest
-    static final ArchRule evaluationsReadNoClock =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.neurocache.predict.evaluation")
-                    .should()
-                    .callMethod(System.class, "nanoTime")
-                    .orShould()
-                    .callMethod(System.class, "currentTimeMillis")
-                    .orShould()
-                    .callMethod(Thread.class, "start");
+                            "io.neurocache.predict.eviction", "io.neurocache.predict.replay");
 }

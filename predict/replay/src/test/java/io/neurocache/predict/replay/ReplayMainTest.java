@@ -74,16 +74,6 @@ class ReplayMainTest {
     }
 
     @Test
-    void evaluatesPredictionOnRequest() {
-        assertEquals(0, run(trace.toString(), "--predict", "-o", "csv"), err.toString(UTF_8));
-        List<String> lines = out.toString(UTF_8).lines().toList();
-        assertEquals("trace,model,steps,top1,top5,won1,lost1,p1,won5,lost5,p5", lines.getFirst());
-        // The first four of the 39 steps have no precedent.
-        assertTrue(lines.get(1).matches("trace,markov-1,39,0\\.8974,.*"), lines.get(1));
-        assertTrue(lines.getLast().startsWith("trace,ranker,39,"), lines.toString());
-    }
-
-    @Test
     void missesAreCountedByCause() throws IOException {
         // The slab holds four objects of 1.9 MB at most, and none of 3 MB.
         StringBuilder csv = new StringBuilder("time,key,size\n");

@@ -6,16 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.accesslog.LogEntry;
-import io.neurocache.predict.record.AccessRecord;
-import io.neurocache.predict.record.AccessRecorder;
-import io.neurocache.predict.record.RecordLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -182,19 +178,9 @@ class TraceReaderTest {
     }
 
     @Test
-    void accessRecordsAreATrace(@TempDir Path folder) throws IOException {
-        assertThrows(TraceException.class, () -> TraceReader.read(folder));
-        try (AccessRecorder recorder = AccessRecorder.open(folder, RecordLimits.DEFAULT)) {
-            AccessRecord.ResponseKind hit = AccessRecord.ResponseKind.HIT;
-            recorder.append(new AccessRecord(1_700_000_000_500L, 3, "/a", 10, hit, 0));
-            recorder.append(new AccessRecord(1_700_000_002_000L, -4, "/b", -1, hit, 0));
-            recorder.append(new AccessRecord(1_700_000_003_000L, 3, "/b", -1, hit, 0));
-        }
-        Trace trace = TraceReader.read(folder);
-        assertEquals(3, trace.requests());
-        assertEquals(1_700_000_002, trace.time(1));
-        assertEquals(List.of("/a", "/b"), List.of(trace.keyName(0), trace.keyName(1)));
-        assertEquals(trace.client(0), trace.client(2));
+    void directoryIsAnError(@TempDir Path folder) {
+        IOException error = assertThrows(IOException.class, () -> TraceReader.read(folder));
+        assertEquals(folder + " is a directory; name the files in it", error.getMessage());
     }
 
     private static long clients(Trace trace) {

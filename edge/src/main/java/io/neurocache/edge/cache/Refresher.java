@@ -1,0 +1,219 @@
+package io.neurocache.edge.cache;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.neurocache.edge.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.fill.StaleResponse;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.insight.CacheRefresher;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Freshness;
+import io.neurocache.edge.rules.VaryKey;
+import io.neurocache.edge.store.StoredHead;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches objects without a visitor. A refresh is an ordinary fill, with all its guards against
+ * purges. It goes through the peer that fetches the key for the cluster, so the origin gets one
+ * request however many edges refresh an object.
+ */
+public final class Refresher implements CacheRefresher {
+    /** One wrong guess of a larger body would cost more than many misses. */
+    private static final long MAX_BODY_BYTES = 16 << 20;
+
+    /** The fields that a refresh repeats to get a variant. They identify no visitor. */
+    private static final Set<String> REPEATED =
+            Set.of("accept", "accept-encoding", "accept-language", "origin");
+
+    /** What browsers accept. Without it, the origin would send a variant that they do not use. */
+    private static final VaryKey OF_BROWSERS =
+            new VaryKey(List.of("accept-encoding"), List.of("br, gzip"));
+
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0);
+
+    private final Cache cache;
+    private final EventLoopGroup loops;
+
+    /** Creates a refresher whose fills run on the event loops of a group. */
+    public Refresher(Cache cache, EventLoopGroup loops) {
+        this.cache = cache;
+        this.loops = loops;
+    }
+
+    /** Returns for how long a new response is served without a wait; 0 if it is not refreshed. */
+    static long lifetimeMillis(StoredHead head, long bodyBytes) {
+        Freshness freshness = head.freshness();
+        return head.status() != 200
+                        || head.provenance() != StoredHead.Provenance.ORIGIN
+                        || freshness.alwaysValidate()
+                        || bodyBytes > MAX_BODY_BYTES
+                ? 0
+                : servedMillis(freshness);
+    }
+
+    /** Returns for how long from now a response is served without a wait. */
+    static long freshMillis(Freshness freshness, long nowMillis) {
+        return freshness.alwaysValidate()
+                ? 0
+                : Math.max(0, servedMillis(freshness) - freshness.currentAgeMillis(nowMillis));
+    }
+
+    private static long servedMillis(Freshness freshness) {
+        return freshness.freshnessLifetimeMillis()
+                + 1_000 * freshness.staleWhileRevalidateSeconds();
+    }
+
+    /**
+     * Returns whether a response needs no refresh yet. It does in the last tenth of its lifetime,
+     * and for short ones in the last second or half.
+     */
+    static boolean isYoung(Freshness freshness, long nowMillis) {
+        long lifetime = freshness.freshnessLifetimeMillis();
+        long lastPart = Math.max(lifetime / 10, Math.min(lifetime / 2, 1_000));
+        return freshness.isServable(nowMillis + lastPart);
+    }
+
+    @Override
+    public long keyHash(String key) {
+        return cache.store.slab().keyHash(CacheKey.bytes(key));
+    }
+
+    @Override
+    public State state(String key) {
+        CacheRequest request = request(key);
+        return request == null
+                ? State.FORBIDDEN
+                : Objects.requireNonNullElse(
+                        cache.read(acquire(request), (_, head) -> state(key, head)), State.ABSENT);
+    }
+
+    private State state(String key, StoredHead head) {
+        if (head.provenance() != StoredHead.Provenance.ORIGIN) {
+            return State.FORBIDDEN;
+        }
+        return switch (head.verdict(cache.cluster.activePurges(), key)) {
+            case PURGED -> State.ABSENT;
+            case SOFT_PURGED -> State.STALE;
+            case CURRENT ->
+                    freshMillis(head.freshness(), cache.clock.millis()) > 0
+                            ? State.FRESH
+                            : State.STALE;
+        };
+    }
+
+    /** Returns the request for the variant that was stored last; null if none may be sent. */
+    private @Nullable CacheRequest request(String key) {
+        VaryKey stored = cache.variants.vary(key);
+        VaryKey vary = stored.names().isEmpty() ? OF_BROWSERS : stored;
+        Fields.Builder fields = Prefetcher.PURPOSE.toBuilder();
+        for (int i = 0; i < vary.names().size(); i++) {
+            String name = vary.names().get(i);
+            String value = vary.values().get(i);
+            if (REPEATED.contains(name) && !value.startsWith(VaryKey.ABSENT)) {
+                fields.add(name, value);
+            } else if (!value.equals(VaryKey.ABSENT)) {
+                return null;
+            }
+        }
+        CacheRequest request = Prefetcher.request(key, cache.routes.get(), fields.build());
+        return request != null
+                        && request.key().equals(key)
+                        && mayAskOrigin(request)
+                        && cache.cluster.isLeased(cache.cluster.appliedIndex())
+                ? request
+                : null;
+    }
+
+    /**
+     * Returns false for failing origins: only visitors' requests find out whether they are back.
+     */
+    boolean mayAskOrigin(CacheRequest request) {
+        Route route = request.route();
+        return route != null
+                && route.mayPrefetch()
+                && !cache.upstreams.origins().isFailing(request.group());
+    }
+
+    private long acquire(CacheRequest request) {
+        return cache.variants.acquire(
+                request.key(), request.routeIdentity(), request.head().fields());
+    }
+
+    @Override
+    public void refresh(String key, Consumer<Result> whenDone) {
+        execute(loop -> {
+            CacheRequest request = request(key);
+            if (request == null) {
+                whenDone.accept(NOTHING);
+            } else {
+                refresh(request, loop, source -> whenDone.accept(result(request, source)));
+            }
+        });
+    }
+
+    /** Runs a task on an event loop. Returns false if the edge has been closed. */
+    boolean execute(Consumer<EventLoop> task) {
+        EventLoop loop = loops.next();
+        try {
+            loop.execute(() -> task.accept(loop));
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
+
+    /** Starts a fill on the current event loop, unless the stored response is young. */
+    void refresh(CacheRequest request, EventLoop loop, Consumer<Outcome> whenDone) {
+        long handle = acquire(request);
+        StoredHead head = cache.headOrRelease(handle);
+        try {
+            if (head != null
+                    && head.verdict(cache.cluster.activePurges(), request.key()) == Verdict.CURRENT
+                    && isYoung(head.freshness(), cache.clock.millis())) {
+                whenDone.accept(Outcome.HIT);
+                return;
+            }
+            cache.counters.prefetches.increment();
+            cache.fills.refresh(
+                    request.toFetch(Visitor.none(request.head().scheme()), cache.invalidator),
+                    loop,
+                    head == null
+                            ? null
+                            : new StaleResponse(handle, head, StaleResponse.Fallback.FORBIDDEN),
+                    whenDone);
+        } finally {
+            if (head != null) {
+                cache.store.slab().release(handle);
+            }
+        }
+    }
+
+    private Result result(CacheRequest request, Outcome source) {
+        Result stored =
+                cache.read(
+                        acquire(request),
+                        (handle, head) -> {
+                            long now = cache.clock.millis();
+                            // A failed refresh leaves the old response, which is about to expire.
+                            boolean isRenewed =
+                                    state(request.key(), head) == State.FRESH
+                                            && (source != Outcome.MISS
+                                                    || isYoung(head.freshness(), now));
+                            return isRenewed
+                                    ? new Result(
+                                            source,
+                                            freshMillis(head.freshness(), now),
+                                            lifetimeMillis(head, cache.store.bodyLength(handle)))
+                                    : null;
+                        });
+        return stored == null ? new Result(source, 0, 0) : stored;
+    }
+}

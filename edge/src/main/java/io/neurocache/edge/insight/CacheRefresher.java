@@ -1,0 +1,47 @@
+package io.neurocache.edge.insight;
+
+import io.neurocache.edge.exchange.Outcome;
+import java.util.function.Consumer;
+
+/**
+ * Refreshes objects that visitors will probably request. Objects are named by their cache keys.
+ * Safe from any thread; no method blocks.
+ */
+public interface CacheRefresher {
+    /** The state of an object. */
+    enum State {
+        /** A request for it would not wait. */
+        FRESH,
+        /** Stored, but it must be validated first. */
+        STALE,
+        /** Not stored for the active routes, or purged. */
+        ABSENT,
+        /**
+         * Its route or its response rules out a refresh, its origin fails, or there is no lease.
+         */
+        FORBIDDEN
+    }
+
+    /**
+     * The result of a refresh.
+     *
+     * @param source {@link Outcome#MISS} if the origin got a request for it, {@link Outcome#PEER}
+     *     if a peer's cache served it, and {@link Outcome#HIT} if it sent no request
+     * @param freshMillis for how long requests will not wait
+     * @param lifetimeMillis the same for a new response; 0 if the refresh has failed
+     */
+    record Result(Outcome source, long freshMillis, long lifetimeMillis) {}
+
+    /** Returns the hash that the slab has for a key. */
+    long keyHash(String key);
+
+    State state(String key);
+
+    /**
+     * Validates or fetches an object, unless it stays fresh for a while or must not be refreshed.
+     * The caller limits how many refreshes run.
+     *
+     * @param whenDone called once on an event loop, unless the edge has been closed
+     */
+    void refresh(String key, Consumer<Result> whenDone);
+}

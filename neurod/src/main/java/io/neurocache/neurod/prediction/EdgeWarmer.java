@@ -1,0 +1,275 @@
+package io.neurocache.neurod.prediction;
+
+import io.neurocache.base.Budget;
+import io.neurocache.base.Crawlers;
+import io.neurocache.base.Hashes;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.insight.CacheRefresher;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.neurod.prediction.EventRing.Event;
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.warm.Forecast;
+import io.neurocache.predict.warm.OriginStats;
+import io.neurocache.predict.warm.Request;
+import io.neurocache.predict.warm.Request.Role;
+import io.neurocache.predict.warm.Response;
+import io.neurocache.predict.warm.Response.Source;
+import io.neurocache.predict.warm.WarmedCache;
+import io.neurocache.predict.warm.Warmer;
+import java.security.SecureRandom;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a {@link Warmer} to an edge: translates the edge's events, and starts the fetches.
+ * Confined to the prediction thread.
+ */
+final class EdgeWarmer implements WarmedCache {
+    /** About 8 MB. */
+    private static final int MAX_HISTORIES = 32_768;
+
+    /** With more fills for visitors in progress, origins are left to them. */
+    private static final int BUSY_FILLS = 32;
+
+    private static final int MAX_ROUTES = 1_024;
+    private static final int USER_AGENT_SLOTS = 256;
+    private static final double NANOS = 1e9;
+    private static final double MILLIS = 1e3;
+
+    final Histories histories = new Histories(MAX_HISTORIES);
+
+    private final EdgeCore edge;
+    private final CacheRefresher refresher;
+    private final RingObserver requests;
+    private final PredictionListener listener;
+    private final RationedAgent agent;
+    private final Warmer warmer;
+    private final long salt = new SecureRandom().nextLong();
+
+    /** The only state that event loops write. It has at most one entry for each running fetch. */
+    private final Queue<Fetched> ended = new ConcurrentLinkedQueue<>();
+
+    private final IdentityHashMap<List<OriginAddress>, String> originNames =
+            new IdentityHashMap<>();
+
+    /** The verdicts on recent values, because recognizing a crawler takes a microsecond. */
+    private final @Nullable UserAgent[] userAgents = new UserAgent[USER_AGENT_SLOTS];
+
+    private int running;
+
+    private record Fetched(String key, CacheRefresher.Result result, long startNanos, long nanos) {}
+
+    private record UserAgent(String text, boolean isCrawler) {}
+
+    EdgeWarmer(EdgeCore edge, RingObserver requests, Agent models, PredictionListener listener) {
+        this.edge = edge;
+        this.refresher = edge.refresher();
+        this.requests = requests;
+        this.listener = listener;
+        this.agent = new RationedAgent(models);
+        this.warmer = new Warmer(this, histories, agent, 0);
+    }
+
+    /**
+     * Handles the events so far and the timers that are due.
+     *
+     * @param budget as for {@link Warmer#setBudget}
+     * @return whether there were events, or there will be
+     */
+    boolean runOnce(EventRing ring, double budget) {
+        warmer.setBudget(budget);
+        requests.allowWakeUp();
+        long first = ring.removed();
+        long end = ring.claimed();
+        for (Event event = ring.peek();
+                event != null && ring.removed() < end;
+                event = ring.peek()) {
+            try {
+                handle(event);
+            } finally {
+                ring.remove();
+            }
+        }
+        agent.served(ring.removed() - first);
+        long nanos = requests.nanos();
+        endFetches(nanos);
+        if (requests.takePurgedMany()) {
+            warmer.purgedMany(nanos / NANOS);
+        }
+        boolean isDue = warmer.nextTimer() <= nanos / NANOS;
+        if (isDue) {
+            warmer.advance(nanos / NANOS);
+        }
+        return end > first || isDue || running > 0;
+    }
+
+    private void handle(Event event) {
+        if (event.kind == EventRing.Kind.COUNTED) {
+            count(event);
+            return;
+        }
+        endFetches(event.nanos);
+        double now = event.nanos / NANOS;
+        switch (event.kind) {
+            case MISSED -> warmer.requested(request(event), now);
+            case SERVED, SERVED_MISS, COUNTED -> {
+                count(event);
+                Request request = request(event);
+                if (event.kind == EventRing.Kind.SERVED) {
+                    warmer.requested(request, now);
+                }
+                warmer.served(request, response(event), now);
+            }
+            case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
+            case PURGED ->
+                    CacheKey.keysCoveredBy(event.key).forEach(key -> warmer.purged(key, now));
+        }
+    }
+
+    private void count(Event event) {
+        listener.served(event.key, event.outcome == Outcome.HIT || event.outcome == Outcome.STALE);
+    }
+
+    /** Reports the fetches that ended before a time, so that the warmer gets events in order. */
+    private void endFetches(long nanos) {
+        while (!ended.isEmpty() && ended.element().nanos - nanos <= 0) {
+            Fetched fetch = ended.remove();
+            running--;
+            Response response =
+                    new Response(
+                            source(fetch.result.source()),
+                            fetch.result.freshMillis() / MILLIS,
+                            fetch.result.lifetimeMillis() / MILLIS,
+                            (fetch.nanos - fetch.startNanos) / NANOS);
+            warmer.fetched(fetch.key, response, fetch.nanos / NANOS);
+        }
+    }
+
+    private Request request(Event event) {
+        long client = Budget.clientOf(Objects.requireNonNull(event.client)).hashCode();
+        return new Request(
+                event.key,
+                originName(Objects.requireNonNull(event.route)),
+                Hashes.mix(client ^ salt),
+                role(event),
+                event.userAgent != null && isCrawler(event.userAgent));
+    }
+
+    private String originName(Route route) {
+        if (originNames.size() > MAX_ROUTES) {
+            originNames.clear();
+        }
+        return originNames.computeIfAbsent(
+                route.origins(),
+                addresses ->
+                        addresses.stream()
+                                .map(OriginAddress::toString)
+                                .sorted()
+                                .collect(Collectors.joining(" ")));
+    }
+
+    /** Browsers state what a request is for, but only over HTTPS. */
+    private static Role role(Event event) {
+        return switch (event.destination) {
+            case null -> Role.guess(event.key, event.hasReferrer);
+            case "document" -> Role.PAGE;
+            default -> event.hasReferrer ? Role.FILE : Role.OTHER;
+        };
+    }
+
+    private boolean isCrawler(String text) {
+        int slot = text.hashCode() & (USER_AGENT_SLOTS - 1);
+        UserAgent known = userAgents[slot];
+        if (known == null || !known.text.equals(text)) {
+            known = new UserAgent(text, Crawlers.matches(text));
+            userAgents[slot] = known;
+        }
+        return known.isCrawler;
+    }
+
+    private static Response response(Event event) {
+        Source source = source(event.outcome);
+        boolean mayPrefetch = event.route != null && event.route.mayPrefetch();
+        // A stale response is being validated in the background.
+        long freshMillis = source == Source.STALE ? event.lifetimeMillis : event.freshMillis;
+        return new Response(
+                source,
+                freshMillis / MILLIS,
+                mayPrefetch ? event.lifetimeMillis / MILLIS : 0,
+                event.waitedNanos / NANOS);
+    }
+
+    private static Source source(Outcome outcome) {
+        return switch (outcome) {
+            case HIT -> Source.CACHE;
+            case STALE -> Source.STALE;
+            case PEER -> Source.PEER;
+            case MISS, REVALIDATED -> Source.ORIGIN;
+            case PASS, ERROR, LOCAL, TO_PEER, OPERATOR -> Source.UNCACHEABLE;
+        };
+    }
+
+    /** Returns the nanoseconds until the next timer; {@link Long#MAX_VALUE} without one. */
+    long nanosToTimer() {
+        return (long) Math.ceil(warmer.nextTimer() * NANOS - (double) requests.nanos());
+    }
+
+    boolean hasBacklog() {
+        return warmer.hasBacklog();
+    }
+
+    List<OriginStats> stats() {
+        return warmer.stats();
+    }
+
+    Optional<Forecast> forecast(String key) {
+        return Optional.ofNullable(warmer.forecast(key, requests.nanos() / NANOS));
+    }
+
+    // ---- The cache, for the warmer.
+
+    @Override
+    public long hash(String key) {
+        return refresher.keyHash(key);
+    }
+
+    @Override
+    public State state(String key) {
+        if (edge.activeFills() - running > BUSY_FILLS) {
+            return State.FORBIDDEN;
+        }
+        return switch (refresher.state(key)) {
+            case FRESH -> State.FRESH;
+            case STALE -> State.STALE;
+            case ABSENT -> State.ABSENT;
+            case FORBIDDEN -> State.FORBIDDEN;
+        };
+    }
+
+    @Override
+    public void fetch(String key, Reason reason, double worth) {
+        running++;
+        if (reason == Reason.PAGE) {
+            requests.allowWakeUp();
+        }
+        listener.prefetchStarted(key, reason, worth);
+        long start = requests.nanos();
+        refresher.refresh(
+                key, result -> ended.add(new Fetched(key, result, start, requests.nanos())));
+    }
+
+    @Override
+    public void watch(String page, double from) {
+        requests.watch(page, (long) (from * NANOS - (double) requests.nanos()));
+    }
+}

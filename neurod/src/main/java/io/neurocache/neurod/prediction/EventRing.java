@@ -1,0 +1,146 @@
+package io.neurocache.neurod.prediction;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.Outcome;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.net.InetAddress;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bounded queue of reusable events, for many producers and one consumer. It drops and counts
+ * events when it is full. Adding one costs a CAS and allocates nothing.
+ *
+ * <p>This is Vyukov's bounded queue. Each cell has a sequence number: {@code n} while it is free
+ * for event {@code n}, and {@code n + 1} once that event is in it. A producer that reads {@code n}
+ * claims the cell by a CAS of the tail, writes with plain stores, and publishes with a
+ * store-release of {@code n + 1}. The consumer's load-acquire makes those writes visible; it frees
+ * the cell with a store-release of {@code n + capacity}, which the producer of that number
+ * acquires. Numbers never repeat, so there is no ABA problem.
+ */
+final class EventRing {
+    private static final VarHandle SEQUENCE = sequenceHandle();
+
+    private final Event[] cells;
+    private final AtomicLong tail = new AtomicLong();
+    private final LongAdder dropped = new LongAdder();
+    private long head;
+
+    /** What has happened. */
+    enum Kind {
+        /** A visitor's request has to wait. */
+        MISSED,
+        /** A visitor's response has started, after {@link #MISSED}. */
+        SERVED_MISS,
+        /** The same without it. */
+        SERVED,
+        /** A hit that is not in the sample; only the key is set. */
+        COUNTED,
+        /** A peer has refreshed an object through this edge; only the key is set. */
+        REFRESHED_BY_PEER,
+        /** The key is a name of a purge. */
+        PURGED
+    }
+
+    /** A cell, which belongs to a producer between claim and publication. */
+    static final class Event {
+        Kind kind = Kind.COUNTED;
+        String key = "";
+        long nanos;
+        @Nullable Route route;
+        @Nullable InetAddress client;
+        @Nullable String userAgent;
+
+        /** The value of {@code Sec-Fetch-Dest}. */
+        @Nullable String destination;
+
+        boolean hasReferrer;
+        Outcome outcome = Outcome.HIT;
+        long freshMillis;
+        long lifetimeMillis;
+        long waitedNanos;
+
+        private long sequence;
+
+        private Event(long sequence) {
+            this.sequence = sequence;
+        }
+
+        /** Returns its position in the stream of events, between claim and publication. */
+        long number() {
+            return sequence;
+        }
+    }
+
+    private static VarHandle sequenceHandle() {
+        try {
+            return MethodHandles.lookup().findVarHandle(Event.class, "sequence", long.class);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("an event has no sequence", e);
+        }
+    }
+
+    /** Creates an empty ring for a number of events that is a power of two above 1. */
+    EventRing(int capacity) {
+        Check.argument(capacity > 1 && Integer.bitCount(capacity) == 1, "not a power of two");
+        cells = IntStream.range(0, capacity).mapToObj(Event::new).toArray(Event[]::new);
+    }
+
+    /** Returns a cell that the caller must {@link #publish}; null if the ring is full. */
+    @Nullable Event claim() {
+        while (true) {
+            long number = tail.get();
+            Event cell = cell(number);
+            long sequence = (long) SEQUENCE.getAcquire(cell);
+            if (sequence < number) {
+                dropped.increment();
+                return null;
+            }
+            if (sequence == number && tail.compareAndSet(number, number + 1)) {
+                return cell;
+            }
+        }
+    }
+
+    private Event cell(long number) {
+        return cells[(int) number & (cells.length - 1)];
+    }
+
+    void publish(Event claimed) {
+        SEQUENCE.setRelease(claimed, claimed.sequence + 1);
+    }
+
+    /** Returns the number of events that were ever claimed. */
+    long claimed() {
+        return tail.get();
+    }
+
+    /** Returns the number of events that were ever removed. Consumer only. */
+    long removed() {
+        return head;
+    }
+
+    /** Returns the oldest event; null if it has not been published. Consumer only. */
+    @Nullable Event peek() {
+        Event cell = cell(head);
+        return (long) SEQUENCE.getAcquire(cell) == head + 1 ? cell : null;
+    }
+
+    /** Frees the event that {@link #peek} has returned. Consumer only. */
+    void remove() {
+        Event cell = cell(head);
+        cell.key = "";
+        cell.route = null;
+        cell.userAgent = null;
+        SEQUENCE.setRelease(cell, head + cells.length);
+        head++;
+    }
+
+    long dropped() {
+        return dropped.sum();
+    }
+}

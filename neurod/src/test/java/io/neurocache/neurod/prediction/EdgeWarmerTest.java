@@ -1,0 +1,313 @@
+package io.neurocache.neurod.prediction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.insight.CacheObserver;
+import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.warm.Forecast.Decision;
+import io.neurocache.predict.warm.OriginStats;
+import io.neurocache.predict.warm.WarmedCache.Reason;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The warmer with the real edge, on virtual time. */
+@SuppressWarnings("NullAway.Init") // by start
+class EdgeWarmerTest implements PredictionListener {
+    private static final Duration BATCH = Duration.ofMillis(250);
+    private static final String SITE = "http://127.0.0.1:8080";
+
+    private final RingObserver requests = new RingObserver(CacheObserver.NONE, this::nanos);
+    private final List<String> counted = new ArrayList<>();
+    private volatile String fields = "Cache-Control: max-age=10";
+    private volatile String body = "v1";
+    private volatile boolean isOriginDown;
+    private volatile CountDownLatch held = new CountDownLatch(0);
+    private FakeOrigin origin;
+    private VirtualEdge rig;
+    private EdgeWarmer warmer;
+    private int lastClient;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
+        var observers =
+                new EdgeObservers(
+                        requests,
+                        EvictionListener.NONE,
+                        requests::responseStarted,
+                        ResponseListener.NONE);
+        rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
+        warmer = new EdgeWarmer(rig.edge(), requests, new RateAgent(), this);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        rig.close();
+        origin.close();
+    }
+
+    private Rule rule() {
+        return Rules.of(Glob.of("**"), List.of(origin.address()));
+    }
+
+    private static Routes routes(Rule rule) {
+        return new Routes(List.of(rule), List.of(AddressRange.parse("127.0.0.1")));
+    }
+
+    /** The validator never changes, as at an origin that relies on purges. */
+    private void respond(Conversation.Request request, Conversation with)
+            throws IOException, InterruptedException {
+        String content = body;
+        with.await(held);
+        if (isOriginDown) {
+            with.reset();
+        } else if (request.field("If-None-Match") == null) {
+            with.send(
+                    FakeOrigin.lines(
+                            "HTTP/1.1 200 OK",
+                            fields,
+                            "ETag: \"1\"",
+                            "Content-Length: 2",
+                            "",
+                            content));
+        } else {
+            with.send(FakeOrigin.lines("HTTP/1.1 304 Not Modified", fields, "ETag: \"1\"", "", ""));
+        }
+    }
+
+    private long nanos() {
+        return Duration.between(Instant.EPOCH.plus(Duration.ofDays(20_000)), rig.now()).toNanos();
+    }
+
+    @Override
+    public void served(String key, boolean isHit) {
+        counted.add(key);
+    }
+
+    @Override
+    public void prefetchStarted(String key, Reason reason, double worth) {
+        assertTrue(worth > 0, key);
+    }
+
+    /** Lets time pass, and does what the prediction thread does. */
+    private void pass(double seconds) {
+        for (int i = 0; i < seconds * 4; i++) {
+            runOnce();
+            rig.pass(BATCH);
+        }
+    }
+
+    private void runOnce() {
+        EventRing ring = requests.startBatch();
+        if (ring != null) {
+            warmer.runOnce(ring, .25);
+        }
+        rig.settle();
+    }
+
+    private Call begin(int client, String path, String... more) {
+        String address = "10.0." + client / 256 + "." + client % 256;
+        return rig.begin(
+                "GET",
+                path,
+                "",
+                Stream.concat(Stream.of("X-Forwarded-For", address), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    private HttpResponse<String> get(String path, String... more) throws IOException {
+        return begin(++lastClient, path, more).get();
+    }
+
+    private static boolean isHit(HttpResponse<String> response) {
+        return EdgeRig.status(response).contains("; hit");
+    }
+
+    /** Earns budget, and makes an object popular. */
+    private void makePopular(String path, String... more) throws IOException {
+        for (int i = 0; i < 20; i++) {
+            get("/once-" + lastClient);
+        }
+        for (int i = 0; i < 3; i++) {
+            get(path, more);
+            pass(.25);
+        }
+    }
+
+    private List<Conversation.Request> prefetches() {
+        return origin.requests().stream()
+                .filter(each -> each.field("Sec-Purpose") != null)
+                .toList();
+    }
+
+    private void purge(Purge purge) {
+        rig.cluster().apply(purge);
+        requests.purged(purge);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void popularObjectStaysFresh(int lifetime) throws IOException {
+        fields = "Cache-Control: max-age=" + lifetime;
+        makePopular("/");
+        for (int i = 0; i < 16; i++) {
+            assertTrue(isHit(get("/")), "request " + i);
+            pass(lifetime / 4.0);
+        }
+        runOnce();
+        OriginStats stats = warmer.stats().getFirst();
+        assertEquals(21, stats.with().waits());
+        assertTrue(stats.without().waits() >= 24, stats.toString());
+        // A refresh may have started that the statistics do not have yet.
+        assertTrue(origin.requests().size() - stats.with().originRequests() <= 1, stats.toString());
+        assertEquals(Decision.REFRESH, warmer.forecast(SITE + "/").orElseThrow().decision());
+    }
+
+    @Test
+    void refreshIsConditionalAndHasNothingOfAVisitor() throws IOException {
+        fields = "Cache-Control: public, max-age=10\r\nVary: Accept-Encoding";
+        String[] visitor = {
+            "Cookie", "id=1", "Authorization", "Bearer x", "Accept-Encoding", "gzip"
+        };
+        makePopular("/", visitor);
+        pass(11);
+        Conversation.Request refresh = prefetches().getFirst();
+        assertEquals("\"1\"", refresh.field("If-None-Match"));
+        assertEquals("gzip", refresh.field("Accept-Encoding"));
+        for (String name : List.of("Cookie", "Authorization", "X-Forwarded-For")) {
+            assertNull(refresh.field(name), name);
+        }
+        assertTrue(isHit(get("/", visitor)));
+    }
+
+    @Test
+    void variantOfAVisitorIsNotRefreshed() throws IOException {
+        fields = "Cache-Control: max-age=10\r\nVary: Cookie";
+        makePopular("/", "Cookie", "id=1");
+        pass(11);
+        assertEquals(List.of(), prefetches());
+    }
+
+    @Test
+    void purgeDuringARefreshIsNotUndone() throws IOException {
+        makePopular("/");
+        held = new CountDownLatch(1);
+        pass(9.5);
+        assertEquals(1, prefetches().size());
+        body = "v2";
+        purge(new Purge(Purge.Target.ALL, List.of(), false));
+        held.countDown();
+        pass(.25);
+        assertEquals("v2", get("/").body());
+    }
+
+    @Test
+    void purgedObjectIsFetchedAgainWithoutValidators() throws IOException {
+        makePopular("/");
+        for (Purge purge :
+                List.of(
+                        new Purge(Purge.Target.KEYS, List.of(SITE + "/"), false),
+                        new Purge(Purge.Target.PREFIX, List.of(SITE + "/"), false))) {
+            body = purge.target().name().substring(0, 2);
+            purge(purge);
+            pass(2);
+            HttpResponse<String> response = get("/");
+            assertTrue(isHit(response), purge.toString());
+            assertEquals(body, response.body());
+        }
+    }
+
+    @Test
+    void objectIsFetchedAgainForANewRoute() throws IOException {
+        makePopular("/");
+        rig.edge().activate(routes(rule().with(RouteKey.SORT_QUERY, true)));
+        requests.purgedMany();
+        pass(2);
+        assertEquals(1, prefetches().size());
+        assertTrue(isHit(get("/")));
+    }
+
+    @Test
+    void failingOriginGetsNothing() throws IOException {
+        makePopular("/");
+        isOriginDown = true;
+        assertEquals(502, get("/other").statusCode());
+        pass(30);
+        assertEquals(List.of(), prefetches());
+    }
+
+    @Test
+    void routeCanForbidIt() throws IOException {
+        rig.edge().activate(routes(rule().with(RouteKey.PREFETCH, false)));
+        makePopular("/");
+        pass(11);
+        assertEquals(List.of(), prefetches());
+        assertEquals(Decision.FORBIDDEN, warmer.forecast(SITE + "/").orElseThrow().decision());
+    }
+
+    @Test
+    void filesAreFetchedWhileTheirPageIsStillAwaited() throws IOException {
+        for (int client = 1_000; client < 1_002; client++) {
+            begin(client, "/page").get();
+            begin(client, "/a.css", "Referer", SITE + "/page").get();
+        }
+        pass(11);
+        makePopular("/other");
+        held = new CountDownLatch(1);
+        Call page = begin(1_002, "/page");
+        runOnce();
+        assertEquals(
+                List.of("/a.css"),
+                prefetches().stream().map(Conversation.Request::target).toList());
+        held.countDown();
+        assertFalse(isHit(page.get()));
+        assertTrue(isHit(get("/a.css")));
+    }
+
+    @Test
+    void uncachedRouteCostsNothing() throws IOException {
+        rig.edge().activate(routes(rule().with(RouteKey.CACHE, false)));
+        get("/");
+        assertFalse(requests.hasEvents());
+    }
+
+    @Test
+    void hitsOutsideTheSampleAreStillCounted() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            get("/");
+        }
+        runOnce();
+        assertEquals(100, counted.size());
+    }
+}

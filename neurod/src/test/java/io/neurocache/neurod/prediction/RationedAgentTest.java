@@ -1,0 +1,49 @@
+package io.neurocache.neurod.prediction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Histories;
+import io.neurocache.predict.forecast.History;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RationedAgentTest {
+    /** Finds everything worthless, unlike the rule. */
+    private static final class Models implements Agent {
+        @Override
+        public float[] refreshWorth(List<Expiry> batch, double now) {
+            return new float[batch.size()];
+        }
+
+        @Override
+        public float[] keepWorth(List<History> batch, double now, double horizon) {
+            return new float[batch.size()];
+        }
+
+        @Override
+        public double chance(History history, double now, double seconds) {
+            return 0;
+        }
+    }
+
+    private final RationedAgent agent = new RationedAgent(new Models());
+
+    private long decisionsOfModels(double now) {
+        History history = new Histories(1).of(1);
+        history.request(now, 1, false);
+        float[] worth =
+                agent.refreshWorth(Collections.nCopies(500, new Agent.Expiry(history, 60)), now);
+        return IntStream.range(0, 500).filter(i -> worth[i] == 0).count();
+    }
+
+    @Test
+    void ruleDecidesBeyondTheRation() {
+        assertEquals(128, decisionsOfModels(0));
+        assertEquals(0, decisionsOfModels(0));
+        agent.served(2_000);
+        assertEquals(10 + 4, decisionsOfModels(10));
+    }
+}
