@@ -455,16 +455,17 @@ class RouteOptionsTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "X-Magento-Tags-Pattern: ((^|,)cat_p_1(,|$))|((^|,)cms_b(,|$)); true",
-                "X-Magento-Tags-Pattern: .*; true",
-                "Cache-Tags: node:2|cat_p_1; true",
-                "X-Cache-Tags: (^|,)(a\\-b|cat_p_1)(,|$); true",
-                "xkey-softpurge: x cat_p_1; true",
-                "xkey-purge: cat(3); true",
-                "X-Cache-Tags-Pattern: other|cat_p_1; true",
-                "X-Magento-Tags-Pattern: ((^|,)cat_p(,|$)); false",
+                "BAN; X-Magento-Tags-Pattern: ((^|,)cat_p_1(,|$))|((^|,)cms_b(,|$)); true",
+                "BAN; X-Magento-Tags-Pattern: .*; true",
+                "BAN; Cache-Tags: node:2|cat_p_1; true",
+                "BAN; X-Cache-Tags: (^|,)(a\\-b|cat_p_1)(,|$); true",
+                "PURGE; xkey-softpurge: x cat_p_1; true",
+                "PURGEKEYS; xkey-purge: cat(3); true",
+                "BAN; X-Cache-Tags-Pattern: other|cat_p_1; true",
+                "BAN; X-Magento-Tags-Pattern: ((^|,)cat_p(,|$)); false",
             })
-    void applicationsPurgeByTheTagsOfTheirPages(String field, boolean purges) throws Exception {
+    void applicationsPurgeByTheTagsOfTheirPages(String method, String field, boolean purges)
+            throws Exception {
         FakeOrigin.Script script =
                 FakeOrigin.always(
                         "HTTP/1.1 200 OK\r\n"
@@ -476,7 +477,7 @@ class RouteOptionsTest {
             try (VirtualEdge rig = VirtualEdge.start(folder, new Routes(List.of(plain)))) {
                 rig.ask("GET", "a", "/p");
                 String token = "Authorization: Bearer a-token-for-the-tests-0123";
-                String response = rig.ask("BAN", "a", "/", field, token);
+                String response = rig.ask(method, "a", "/", field, token);
                 assertEquals(200, status(response), response);
                 assertTrue(
                         response.contains(field.endsWith(".*") ? "all sites" : "tags: "), response);
