@@ -32,6 +32,7 @@ import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.models.Models;
+import io.neurocache.neurod.prediction.PopularObjects;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
 import io.neurocache.raft.store.StorageException;
@@ -95,6 +96,9 @@ final class Node implements AutoCloseable {
     private final RingObserver requests;
     private final Closers parts = new Closers();
 
+    /** Whether the slab started empty and has not been warmed. Confined to the main thread. */
+    private boolean isCold;
+
     /**
      * Starts a node, except for its sites. It may wait briefly for a lease. If it throws,
      * everything is closed again.
@@ -142,6 +146,7 @@ final class Node implements AutoCloseable {
                             accessLog.isPresent() ? accessLog.get() : ResponseListener.NONE);
             edge = openEdge(config, data, catalog, observers);
             open.add("edge", this::closeEdge);
+            isCold = edge.recovery().objects() == 0 && settings.prefetchBudget().share() > 0;
 
             membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
 
@@ -340,6 +345,19 @@ final class Node implements AutoCloseable {
             LOG.warn("the next start may need a leader: {}", DataDirectory.reason(e));
         }
         operators.ready(this::obstacle);
+        warmFromPeers();
+    }
+
+    /** Copies the most requested objects into an empty slab, once the node can store them. */
+    private void warmFromPeers() {
+        if (isCold
+                && !edge.routes().equals(Routes.PENDING)
+                && cluster.isLeased(cluster.appliedIndex())) {
+            isCold = false;
+            if (edge.peerCount() > 0) {
+                PopularObjects.find(raft, edge.refresher()::copyFromPeers);
+            }
+        }
     }
 
     /** Returns why the node cannot serve its sites; empty if it can. */
@@ -366,6 +384,7 @@ final class Node implements AutoCloseable {
     void checkpoint() {
         clusterConfig.repeatReport();
         eviction.saveIfDue();
+        warmFromPeers();
     }
 
     /**

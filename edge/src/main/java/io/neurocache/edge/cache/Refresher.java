@@ -6,6 +6,7 @@ import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.Visitor;
+import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.insight.CacheRefresher;
@@ -13,6 +14,7 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.StoredHead;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -159,6 +161,28 @@ public final class Refresher implements CacheRefresher {
         });
     }
 
+    @Override
+    public void copyFromPeers(List<String> keys) {
+        copy(List.copyOf(keys).iterator());
+    }
+
+    private void copy(Iterator<String> keys) {
+        if (keys.hasNext()) {
+            execute(loop -> {
+                CacheRequest request = request(keys.next());
+                if (request == null) {
+                    copy(keys);
+                } else {
+                    refresh(request, toFetch(request).withoutOrigins(), loop, _ -> copy(keys));
+                }
+            });
+        }
+    }
+
+    private FillRequest toFetch(CacheRequest request) {
+        return request.toFetch(Visitor.none(request.head().scheme()), cache.invalidator);
+    }
+
     /** Runs a task on an event loop. Returns false if the edge has been closed. */
     boolean execute(Consumer<EventLoop> task) {
         EventLoop loop = loops.next();
@@ -172,6 +196,11 @@ public final class Refresher implements CacheRefresher {
 
     /** Starts a fill on the current event loop, unless the stored response is young. */
     void refresh(CacheRequest request, EventLoop loop, Consumer<Outcome> whenDone) {
+        refresh(request, toFetch(request), loop, whenDone);
+    }
+
+    private void refresh(
+            CacheRequest request, FillRequest fill, EventLoop loop, Consumer<Outcome> whenDone) {
         long handle = acquire(request);
         StoredHead head = cache.headOrRelease(handle);
         try {
@@ -183,7 +212,7 @@ public final class Refresher implements CacheRefresher {
             }
             cache.counters.prefetches.increment();
             cache.fills.refresh(
-                    request.toFetch(Visitor.none(request.head().scheme()), cache.invalidator),
+                    fill,
                     loop,
                     head == null
                             ? null

@@ -40,6 +40,12 @@ public record FillRequest(
         return client.key();
     }
 
+    /** Returns the same for the caches of peers only. */
+    public FillRequest withoutOrigins() {
+        return new FillRequest(
+                client, null, routeIdentity, skipsPeers, storePolicy, reusePolicy, timeout);
+    }
+
     /** Returns whether what this edge had as of a log index may still be served on this route. */
     boolean mayReuse(Cluster cluster, long seenIndex) {
         Route route = client.route();

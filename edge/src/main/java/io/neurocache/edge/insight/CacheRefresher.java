@@ -1,6 +1,7 @@
 package io.neurocache.edge.insight;
 
 import io.neurocache.edge.exchange.Outcome;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -44,4 +45,7 @@ public interface CacheRefresher {
      * @param whenDone called once on an event loop, unless the edge has been closed
      */
     void refresh(String key, Consumer<Result> whenDone);
+
+    /** Copies objects from the caches of peers, one after the other. Asks no origin. */
+    void copyFromPeers(List<String> keys);
 }

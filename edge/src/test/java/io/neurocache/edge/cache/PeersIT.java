@@ -569,6 +569,23 @@ class PeersIT {
         }
     }
 
+    @Test
+    void copyingFromPeersAsksNoOrigin() throws Exception {
+        String key = "site/popular";
+        EdgeRig holder = edge(fetcher(key));
+        EdgeRig empty = edge(other(fetcher(key)));
+        holder.get("/cache/" + key);
+        Await.until(
+                () -> holder.edge().refresher().state(key) == CacheRefresher.State.FRESH,
+                () -> "not stored");
+        directory.holds(fetcher(key), key, content("v1"));
+        empty.edge().refresher().copyFromPeers(List.of("no route", "site/unknown", key));
+        Await.until(
+                () -> empty.edge().refresher().state(key) == CacheRefresher.State.FRESH,
+                () -> "not copied");
+        assertEquals(1, origin.requests().size());
+    }
+
     /** As while a new origins.yaml is rolled out, one edge after the other. */
     @Test
     void aPeerWithOtherOriginsIsNotUsed() throws Exception {
