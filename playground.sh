@@ -29,6 +29,7 @@ secure_edge=https://127.0.0.1:$port
 origin=http://127.0.0.1:$origin_port
 start_deadline_seconds=60
 stop_deadline_seconds=20
+visitor_seconds=16
 
 bold='' dim='' green='' red='' plain=''
 if [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; then
@@ -387,10 +388,10 @@ kv_demo() { "$JAVA_HOME/bin/java" "${helper_options[@]}" io.neurocache.neurod.de
 demo_leader() {
   local leader writer keys
   step "Failover: the leader is killed while a client writes keys through the Raft port"
-  show_line "KvDemo write $raft_nodes acknowledged 8"
-  kv_demo write "$raft_nodes" "$work/acknowledged" 8 >"$work/writer" 2>&1 &
+  show_line "KvDemo write $raft_nodes acknowledged 5"
+  kv_demo write "$raft_nodes" "$work/acknowledged" 5 >"$work/writer" 2>&1 &
   writer=$!
-  sleep 3
+  sleep 2
   leader=$(metric "$edge" leader)
   say "     node $leader is the leader"
   kill_node "${leader:-1}"
@@ -409,6 +410,29 @@ demo_leader() {
   say "     the restarted node has $keys keys"
 }
 
+# The visitors run in the background, during the steps before any node fails.
+start_visitors() {
+  "$JAVA_HOME/bin/java" "${helper_options[@]}" io.neurocache.neurod.demo.Visitors "$edge" "$origin" "$visitor_seconds" \
+    >"$work/visitors" 2>&1 &
+  visitors=$!
+}
+
+demo_prediction() {
+  step "Prediction: since the start, the same visitors have used two equal shops, whose pages expire after 4 s"
+  say "     (the agent keeps /shop/warm/ warm; /shop/cold/ has \"prefetch: off\")"
+  show_line "Visitors $edge $origin $visitor_seconds"
+  if wait "$visitors"; then passed "all requests succeeded"; else failed "all requests succeed" "an error"; fi
+  sed 's/^/     /' "$work/visitors"
+  expect "objects were prefetched" yes "$([ "$(metric "$edge" prefetches)" -gt 0 ] && echo yes)"
+  if curl "$edge/metrics.json" | grep -q '"model":"shipped"'; then
+    expect "GPT-2 and the agent ran on ONNX Runtime" yes "$([ "$(metric "$edge" forecasts)" -gt 0 ] && echo yes)"
+  else
+    say "     the models do not run here, so the rule \"rate\" decided; see .playground/neurod-1.log"
+  fi
+  show curl "$edge/admin/explain?as=text&url=$edge/shop/warm/5"
+  curl "$edge/admin/explain?as=text&url=$edge/shop/warm/5" | grep -iE 'chance|refreshed' | sed 's/^/     /' || true
+}
+
 demo_restart() {
   step "Crash recovery: a killed node keeps its cache"
   kill_node 1
@@ -419,6 +443,7 @@ demo_restart() {
 }
 
 demo() {
+  start_visitors
   demo_hits
   demo_ranges
   demo_revalidation
@@ -426,6 +451,7 @@ demo() {
   demo_protocols
   demo_collapsing
   demo_edges
+  demo_prediction
   demo_purge
   demo_restart
   demo_leader
@@ -486,7 +512,14 @@ prepare() {
         "$node" $((raft_port + node - 1)) $((port + node - 1))
     done
   } >"$state/nodes.yaml"
-  printf 'origins:\n  - { pattern: "**", origin: "%s" }\n' "$origin" >"$state/origins.yaml"
+  # Under another name, the warm shop's origin has a budget of its own, to which the rest of the demo adds nothing.
+  cat >"$state/origins.yaml" <<YAML
+trusted-proxies: [127.0.0.1]
+origins:
+  - { pattern: "shop/warm/**", origin: "http://localhost:$origin_port" }
+  - { pattern: "shop/cold/**", prefetch: off }
+  - { pattern: "**", origin: "$origin" }
+YAML
 }
 
 # Halves the time of later starts. Created in the background with the lowest priority.

@@ -10,6 +10,10 @@ test("explain: a URL is entered and explained", { fixture: "short" }, async ({ p
     assertEqual(await textOf(page, ".chain .decides strong"), "Set-Cookie");
     assertEqual(await textOf(page, ".headers .decides dt"), "set-cookie");
     assertEqual(await textOf(page, ".line code"), '- { path: "/cart", set-cookie: strip }');
+    assert(
+        (await textOf(page, "[data-testid=forecast] strong")).startsWith("Not refreshed"),
+        "the decision",
+    );
     assertEqual(await page.locator(".requests .error").count(), 2, "the legend and one request");
 });
 

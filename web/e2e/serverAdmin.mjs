@@ -83,6 +83,17 @@ function explanation(key, now) {
         },
         origin: { address: "app:9001", time_ms: now - 2_000, status: 200, took_ms: 48 },
         stored: null,
+        forecast: {
+            lifetime_s: 0,
+            chance: 0,
+            worth: 0,
+            price: 0.4,
+            decision: "not-cacheable",
+            files: [],
+            text: "No forecast, because there is no lifetime to refresh.",
+            decision_text:
+                "Not refreshed: its response is not cacheable, or its last refresh failed.",
+        },
         response: [
             { name: "Set-Cookie", value: "session=…" },
             { name: "ETag", value: '"b81f"' },

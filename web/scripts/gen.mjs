@@ -36,10 +36,7 @@ function linesOnly(schema) {
     );
     const titled = kept.map(([name, def]) => {
         const title = { view: "NodeView", origin: "OriginRoute" }[name] ?? def.title;
-        const plain = { ...def, title };
-        // The two variants of prefetch: `properties` has all that TypeScript needs.
-        delete plain.oneOf;
-        return [name, plain];
+        return [name, { ...def, title }];
     });
     return { ...schema, $defs: Object.fromEntries(titled) };
 }

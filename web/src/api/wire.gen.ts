@@ -417,7 +417,7 @@ export interface PurgeLine {
     by: number;
 }
 /**
- * A prefetch started (with reason), or its outcome is known (with used).
+ * A prefetch started.
  */
 export interface PrefetchLine {
     /**
@@ -438,11 +438,8 @@ export interface PrefetchLine {
      */
     src?: number;
     key: string;
-    score?: number | null;
-    reason?: "expiry" | "page" | "purge";
-    used?: boolean;
-    late?: boolean;
-    lead_ms?: number | null;
+    score: number | null;
+    reason: "expiry" | "page" | "purge";
     /**
      * Sampling weight: the number of events that this one represents.
      */
@@ -738,7 +735,7 @@ export const requiredFields: Readonly<Record<string, Readonly<Record<string, str
     "fill": { seq: "number", t: "number", node: "number", key: "string", from: "string", bytes: "number", ms: "number", sample: "number" },
     "evict": { seq: "number", t: "number", node: "number", key: "string", bytes: "number", policy: "string", sample: "number" },
     "purge": { seq: "number", t: "number", node: "number", scope: "string", names: "array", soft: "boolean", count: "number", index: "number", by: "number" },
-    "prefetch": { seq: "number", t: "number", node: "number", key: "string", sample: "number" },
+    "prefetch": { seq: "number", t: "number", node: "number", key: "string", sample: "number", score: "number?", reason: "string" },
     "policy": { seq: "number", t: "number", node: "number", name: "string", action: "string", reward: "number?", fallback: "boolean" },
     "alert": { seq: "number", t: "number", node: "number", id: "string", severity: "string", subject: "string", since: "number", count: "number", message: "string", hint: "string", state: "string" },
     "annotation": { seq: "number", t: "number", node: "number", text: "string" },

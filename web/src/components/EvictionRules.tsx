@@ -6,8 +6,6 @@ const LEAST_RANGE = 0.04;
 
 /** Hit ratios on one scale, which does not start at 0. */
 export function EvictionRules({ rules }: { rules: readonly EvictionRule[] }) {
-    if (rules.length === 0)
-        return <p className="calm">Nothing to compare until a learned policy has evicted.</p>;
     const ratios = rules.map(({ hitRatio }) => hitRatio);
     const low = Math.max(0, Math.floor((Math.min(...ratios) - 0.01) * 50) / 50);
     const high = Math.min(1, Math.max(low + LEAST_RANGE, Math.ceil(Math.max(...ratios) * 50) / 50));

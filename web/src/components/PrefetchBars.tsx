@@ -1,6 +1,6 @@
 import { scaleLinear } from "d3-scale";
 import { useMemo, useRef } from "react";
-import { prefetchCounts } from "../domain/prediction";
+import { warmingCounts } from "../domain/prediction";
 import { samplesIn } from "../domain/samples";
 import { tickLabel, timeTicks } from "../domain/timeAxis";
 import { ratesOver } from "../domain/trafficSeries";
@@ -9,10 +9,10 @@ import { useSize } from "./useSize";
 
 const BARS = 60;
 const HEIGHT = 190;
-const AXIS = 142;
+const AXIS = 88;
 const GAP = 4;
 
-/** Prefetched objects over time: used ones above the line, unused ones below. */
+/** Waits saved over time above the line, and extra requests to origins below. */
 export function PrefetchBars({ windowMs }: { windowMs: number }) {
     const dashboard = useDashboard();
     const { position, state } = useView();
@@ -22,12 +22,18 @@ export function PrefetchBars({ windowMs }: { windowMs: number }) {
     // biome-ignore lint/correctness/useExhaustiveDependencies: once per second.
     const points = useMemo(() => {
         const samples = samplesIn(dashboard.log.events, position, windowMs);
-        return ratesOver(samples, { end: state.t, windowMs, points: BARS }, prefetchCounts);
+        return ratesOver(samples, { end: state.t, windowMs, points: BARS }, warmingCounts).map(
+            ({ t, rates }) => {
+                const [waits = 0, waitsWithout = 0, requests = 0, requestsWithout = 0] =
+                    rates ?? [];
+                return { t, saved: waitsWithout - waits, extra: requests - requestsWithout };
+            },
+        );
     }, [dashboard, second, windowMs]);
-    const most = Math.max(0, ...points.map(({ rates }) => Math.max(...(rates ?? [0]))));
+    const most = Math.max(0, ...points.map(({ saved, extra }) => Math.max(saved, extra)));
     const end = points[points.length - 1]?.t ?? 0;
     const x = scaleLinear([end - windowMs, end], [0, width]);
-    const size = (rate: number) => (most === 0 ? 0 : (rate / most) * (AXIS - 12));
+    const size = (rate: number) => (most === 0 ? 0 : (Math.max(0, rate) / most) * (AXIS - 12));
     const step = width / BARS;
     const ticks = timeTicks(end - windowMs, end, width);
     const label = tickLabel(ticks);
@@ -36,28 +42,22 @@ export function PrefetchBars({ windowMs }: { windowMs: number }) {
             ref={holder}
             className="bars"
             role="img"
-            aria-label="Prefetched objects over time: used above the line, unused below"
+            aria-label="Waits saved over time above the line, extra requests to origins below"
         >
             <svg width={width} height={HEIGHT} aria-hidden="true">
                 <path className="grid-line" d={`M0 ${AXIS}H${width}`} />
-                {points.map(({ t, rates }) => {
-                    const [used = 0, unused = 0] = rates ?? [];
+                {points.map(({ t, saved, extra }) => {
                     const left = x(t) - step + 1;
                     const bar = { x: left, width: Math.max(1, step - 3), rx: 2 };
                     return (
                         <g key={t}>
                             <rect
                                 {...bar}
-                                className="used"
-                                y={AXIS - GAP - size(used)}
-                                height={size(used)}
+                                className="saved-waits"
+                                y={AXIS - GAP - size(saved)}
+                                height={size(saved)}
                             />
-                            <rect
-                                {...bar}
-                                className="unused"
-                                y={AXIS + GAP}
-                                height={Math.min(HEIGHT - AXIS - 24, size(unused))}
-                            />
+                            <rect {...bar} className="extra" y={AXIS + GAP} height={size(extra)} />
                         </g>
                     );
                 })}

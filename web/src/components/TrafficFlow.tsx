@@ -87,7 +87,7 @@ function useAnimation(canvas: RefObject<HTMLCanvasElement | null>, shown: Shown)
         const stop = dashboard.onAdvance((events) => {
             const { origins } = dashboard.current().state;
             for (const event of events) {
-                if (event.type !== "prefetch" || event.used !== undefined) continue;
+                if (event.type !== "prefetch") continue;
                 made.prefetch(event.node, originOf(origins, event.key) ?? "");
             }
         });

@@ -1,5 +1,5 @@
 import type { EventOf, WireEvent } from "../api/wire";
-import { bytes, count, millis, nodeName, percent } from "./format";
+import { bytes, count, millis, nodeName, percent, rate } from "./format";
 import { metric } from "./metrics";
 
 /** Describes an event in one sentence. Keys are not escaped: display the result only as text. */
@@ -61,7 +61,7 @@ function cacheSentence(event: CacheEvent): string {
         case "purge":
             return purge(event);
         case "prefetch":
-            return prefetch(event);
+            return `${sampled(event.sample)}${event.key} prefetched ${prefetchReason(event)}`;
         case "policy":
             return `eviction policy ${event.action}${event.fallback ? " (fallback)" : ""}`;
         case "slab":
@@ -129,18 +129,8 @@ function purge(event: EventOf<"purge">): string {
     return `${text}: ${count(event.count)} ${event.count === 1 ? "object" : "objects"} found`;
 }
 
-const REASONS = { expiry: "about to expire", page: "with its page", purge: "after a purge" };
+const REASONS = { expiry: "before it expired", page: "with its page", purge: "after a purge" };
 
-function prefetch(event: EventOf<"prefetch">): string {
-    const key = `${sampled(event.sample)}${event.key}`;
-    if (event.used === undefined) {
-        const probability =
-            typeof event.score === "number" ? `, probability ${percent(event.score, 0)}` : "";
-        return `${key} prefetched (${REASONS[event.reason ?? "expiry"]}${probability})`;
-    }
-    if (!event.used) return `${key} was prefetched but not used`;
-    const lead = typeof event.lead_ms === "number" ? ` ${millis(event.lead_ms)}` : "";
-    return event.late
-        ? `${key} was requested before its prefetch completed`
-        : `${key} was requested${lead} after its prefetch`;
+export function prefetchReason({ reason, score }: EventOf<"prefetch">): string {
+    return `${REASONS[reason]}, ${rate(score)} visits expected`;
 }

@@ -23,6 +23,8 @@ export interface Explanation {
         error: string;
     } | null;
     stored: { bytes: number; variants: number } | null;
+    /** What the models expect of the object, and what the node decides from that. */
+    forecast: { text: string; decision: string; files: readonly string[] } | null;
     node: number;
     edges: readonly { id: number; stored: boolean }[];
     response: readonly { name: string; value: string }[];
@@ -66,6 +68,7 @@ export function readExplanation(value: unknown): Explanation | null {
         stored: isObject(value.stored)
             ? { bytes: number(value.stored, "bytes"), variants: number(value.stored, "variants") }
             : null,
+        forecast: isObject(value.forecast) ? readForecast(value.forecast) : null,
         node: number(value, "node"),
         edges: list(value, "edges")
             .filter(isObject)
@@ -97,6 +100,14 @@ function readRule(rule: Json) {
     return {
         place: preset === "" ? `line ${number(rule, "line")}` : `preset ${preset}`,
         text: keys.length === 0 ? requests : `${requests}: ${keys.join("; ")}`,
+    };
+}
+
+function readForecast(forecast: Json) {
+    return {
+        text: text(forecast, "text"),
+        decision: text(forecast, "decision_text"),
+        files: list(forecast, "files").map(String),
     };
 }
 

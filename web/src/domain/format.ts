@@ -73,6 +73,13 @@ export function duration(ms: number): string {
     return whole + part;
 }
 
+/** Formats a sum of waits, which may be less than a second, or negative. */
+export function waitingTime(seconds: number): string {
+    const size = Math.abs(seconds);
+    const text = size < 0.05 || size >= 9.95 ? duration(size * 1000) : `${trimmed(size, 1)} s`;
+    return seconds <= -0.05 ? `-${text}` : text;
+}
+
 /** Describes how long an object stays fresh. */
 export function freshness(ms: number): string {
     return ms <= 0 ? "expired" : `fresh for ${inUnits(ms).whole}`;

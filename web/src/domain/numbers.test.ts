@@ -1,9 +1,15 @@
 import { expect, test } from "vitest";
 import { event } from "../testing/events";
-import { ago, bytes, duration, NO_DATA, percent, rate } from "./format";
+import { ago, bytes, duration, NO_DATA, percent, rate, waitingTime } from "./format";
 import { hotKeys } from "./hotKeys";
 import { missReasons } from "./missReasons";
-import { evictionRules, fetchedAhead, prefetchSummary } from "./prediction";
+import {
+    evictionRules,
+    extraShare,
+    mostPrefetched,
+    warmingByOrigin,
+    warmingIn,
+} from "./prediction";
 
 test("hot keys are ordered by requests, weighted toward recent ones", () => {
     const top = (key: string, count: number) => ({
@@ -22,43 +28,56 @@ test("hot keys are ordered by requests, weighted toward recent ones", () => {
     expect(second?.perSecond).toBeLessThan(first?.perSecond ?? 0);
 });
 
-test("prefetches are summed up with their cost", () => {
-    const stats = (t: number, hits: number, wasted: number) =>
+test("warming is the difference that prefetching makes in the time range", () => {
+    const stats = (t: number, n: number) =>
         event("stats", {
             t,
             stats: {
-                predict: { prefetch_hits: hits, prefetch_unused: 2, wasted_bytes: wasted },
-                cache: { miss_ms: { p50: 165 }, hit_ms: { p50: 1 }, bytes_from_origin: wasted * 9 },
+                predict: {
+                    waits: 3 * n,
+                    waits_without: 4 * n,
+                    wait_seconds: n,
+                    wait_seconds_without: 1.5 * n,
+                    origin_requests: 5 * n,
+                    origin_requests_without: 4 * n,
+                },
             },
         });
-    const events = [stats(1_000, 10, 100), stats(2_000, 30, 300)];
-    expect(prefetchSummary(events, 1, 60_000)).toEqual({
-        used: 20,
-        unused: 0,
-        wastedBytes: 200,
-        originBytes: 1800,
-        savedMs: 164,
-        isOff: false,
-        isPaused: false,
-    });
+    const warming = warmingIn([stats(1_000, 10), stats(2_000, 30)], 1, 60_000);
+    expect(warming).toMatchObject({ waits: 60, waitsWithout: 80, savedSeconds: 10 });
+    expect(extraShare(warming)).toBe(0.25);
+    expect([0, 0.44, -2, 75].map(waitingTime)).toEqual(["0 s", "0.4 s", "-2.0 s", "1 min 15 s"]);
 });
 
-test("objects fetched ahead are weighted by sampling", () => {
-    const events = [
-        event("prefetch", { key: "a", sample: 3 }),
-        event("prefetch", { key: "b", sample: 1 }),
-        event("prefetch", { key: "a", used: true, sample: 1 }),
-        event("prefetch", { key: "a", used: false, sample: 3 }),
-    ];
-    expect(fetchedAhead(events, 3, 5)).toEqual([
-        { key: "a", times: 4, used: 0.25 },
-        { key: "b", times: 1, used: null },
+test("the budget of an origin is used by all nodes together", () => {
+    const node = (origin: string, requests: number, without: number) => ({
+        predict: {
+            origins: { [origin]: { origin_requests: requests, origin_requests_without: without } },
+        },
+    });
+    const all = [node("a.example", 0, 0), null, node("b.example", 7, 4), node("b.example", 3, 4)];
+    expect(warmingByOrigin(all).map(([origin, each]) => [origin, extraShare(each)])).toEqual([
+        ["b.example", 0.25],
+        ["a.example", null],
     ]);
 });
 
-test("eviction rules name the one in use", () => {
+test("prefetched objects are weighted by sampling", () => {
+    const events = [
+        event("prefetch", { key: "a", score: 2, reason: "expiry", sample: 3 }),
+        event("prefetch", { key: "b", score: 1, reason: "page", sample: 1 }),
+        event("prefetch", { key: "a", score: 0.5, reason: "expiry", sample: 1 }),
+    ];
+    expect(mostPrefetched(events, 2, 5)).toEqual([
+        { key: "a", times: 4, worth: 0.5 },
+        { key: "b", times: 1, worth: 1 },
+    ]);
+});
+
+test("eviction rules are compared once something was evicted", () => {
     const predict = { policy_live: "lru", policy_hit_ratio: 0.9, policy_hit_ratio_lru: 0.8 };
-    expect(evictionRules([{ predict }, null])).toEqual([
+    expect(evictionRules([{ predict, storage: { evictions: 0 } }])).toEqual([]);
+    expect(evictionRules([{ predict, storage: { evictions: 1 } }, null])).toEqual([
         { name: "Learned", isLive: false, hitRatio: 0.9 },
         { name: "LRU", isLive: true, hitRatio: 0.8 },
     ]);

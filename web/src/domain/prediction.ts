@@ -1,90 +1,88 @@
-import type { WireEvent } from "../api/wire";
+import { isObject, type WireEvent } from "../api/wire";
 import type { Metrics } from "../api/wire.gen";
-import { metric, metricText } from "./metrics";
+import { metric, metricText, total } from "./metrics";
 import { samplesIn } from "./samples";
 import { growth } from "./traffic";
 
-/** What prefetching achieved and cost in a time range. */
-export interface PrefetchSummary {
-    used: number;
-    unused: number;
-    wastedBytes: number;
-    originBytes: number;
-    /** Typical time that a client waits less for a hit, in ms; null if unknown. */
-    savedMs: number | null;
-    isOff: boolean;
-    isPaused: boolean;
+/** What happened to requests, and what would have happened to them without prefetching. */
+export interface Warming {
+    waits: number;
+    waitsWithout: number;
+    savedSeconds: number;
+    originRequests: number;
+    originRequestsWithout: number;
 }
 
-export function prefetchSummary(
-    events: readonly WireEvent[],
-    end: number,
-    windowMs: number,
-): PrefetchSummary {
+function warming(counter: (name: string) => number): Warming {
+    return {
+        waits: counter("waits"),
+        waitsWithout: counter("waits_without"),
+        savedSeconds: counter("wait_seconds_without") - counter("wait_seconds"),
+        originRequests: counter("origin_requests"),
+        originRequestsWithout: counter("origin_requests_without"),
+    };
+}
+
+/** Returns the extra requests as a share of those without prefetching; null without any. */
+export function extraShare({ originRequests, originRequestsWithout }: Warming): number | null {
+    return originRequestsWithout === 0 ? null : originRequests / originRequestsWithout - 1;
+}
+
+/** Sums up all nodes and origins in a time range. */
+export function warmingIn(events: readonly WireEvent[], end: number, windowMs: number): Warming {
     const samples = samplesIn(events, end, windowMs);
     const nodes = [...new Set(samples.map(({ node }) => node))].map((node) =>
         samples.filter((sample) => sample.node === node).map(({ metrics }) => metrics),
     );
-    const grown = (name: string) =>
+    return warming((name) =>
         nodes.reduce((sum, own) => {
-            const at = (i: number) => metric(own.at(i) ?? null, name) ?? 0;
+            const at = (i: number) => metric(own.at(i) ?? null, `predict.${name}`) ?? 0;
             return sum + growth(at(0), at(-1));
-        }, 0);
-    const latest = nodes.map((own) => own.at(-1) ?? null);
-    return {
-        used: grown("predict.prefetch_hits"),
-        unused: grown("predict.prefetch_unused"),
-        wastedBytes: grown("predict.wasted_bytes"),
-        originBytes: grown("cache.bytes_from_origin"),
-        savedMs: savedMs(latest),
-        isOff: latest.some((each) => metricText(each, "predict", "prefetching") === "off"),
-        isPaused: latest.some((each) => metric(each, "predict.paused") === 1),
-    };
+        }, 0),
+    );
 }
 
-function savedMs(latest: readonly (Metrics | null)[]): number | null {
-    const known = latest
-        .map((each) => [metric(each, "cache.miss_ms.p50"), metric(each, "cache.hit_ms.p50")])
-        .flatMap(([miss, hit]) => (miss == null || hit == null ? [] : [miss - hit]));
-    return known.length === 0 ? null : Math.max(0, Math.min(...known));
+/** Sums up all nodes since their start for each origin, the busiest first. */
+export function warmingByOrigin(all: readonly (Metrics | null)[]): [string, Warming][] {
+    const tables = all
+        .map((each) => (isObject(each?.predict) ? each.predict.origins : null))
+        .filter(isObject);
+    return [...new Set(tables.flatMap((table) => Object.keys(table)))]
+        .map((origin): [string, Warming] => {
+            const rows = tables.map((table) => table[origin]).filter(isObject);
+            return [origin, warming((name) => total(rows, name) ?? 0)];
+        })
+        .sort(([, a], [, b]) => b.originRequestsWithout - a.originRequestsWithout);
 }
 
-/** Prefetched objects that clients requested, and those that no client wanted. */
-export function prefetchCounts(metrics: Metrics): readonly number[] | null {
-    const used = metric(metrics, "predict.prefetch_hits");
-    return used === null ? null : [used, metric(metrics, "predict.prefetch_unused") ?? 0];
+/** The counters from which the chart computes waits saved and extra requests. */
+export function warmingCounts(metrics: Metrics): readonly number[] | null {
+    const counts = ["waits", "waits_without", "origin_requests", "origin_requests_without"].map(
+        (name) => metric(metrics, `predict.${name}`),
+    );
+    return counts.every((each) => each !== null) ? counts : null;
 }
 
-export interface FetchedAhead {
+export interface Prefetched {
     key: string;
     times: number;
-    /** Share that was requested; null while none has an outcome. */
-    used: number | null;
+    /** The visits that were expected at its last prefetch. */
+    worth: number | null;
 }
 
 /** Returns the objects that were prefetched most often, weighted by sampling. */
-export function fetchedAhead(
+export function mostPrefetched(
     events: readonly WireEvent[],
     end: number,
     limit: number,
-): FetchedAhead[] {
-    const sums = new Map<string, { times: number; used: number; ended: number }>();
+): Prefetched[] {
+    const byKey = new Map<string, Prefetched>();
     for (const event of events.slice(0, end + 1)) {
         if (event.type !== "prefetch") continue;
-        const sum = sums.get(event.key) ?? { times: 0, used: 0, ended: 0 };
-        sums.set(event.key, sum);
-        if (event.used === undefined) sum.times += event.sample;
-        else sum.ended += event.sample;
-        if (event.used) sum.used += event.sample;
+        const times = (byKey.get(event.key)?.times ?? 0) + event.sample;
+        byKey.set(event.key, { key: event.key, times, worth: event.score });
     }
-    return [...sums]
-        .map(([key, { times, used, ended }]) => ({
-            key,
-            times: Math.max(times, ended),
-            used: ended === 0 ? null : used / ended,
-        }))
-        .sort((a, b) => b.times - a.times)
-        .slice(0, limit);
+    return [...byKey.values()].sort((a, b) => b.times - a.times).slice(0, limit);
 }
 
 export interface EvictionRule {
@@ -100,8 +98,12 @@ const RULES = [
     ["lru", "LRU", "policy_hit_ratio_lru"],
 ] as const;
 
-/** Compares the eviction rules by their hit ratios for sampled keys, averaged over the nodes. */
-export function evictionRules(all: readonly (Metrics | null)[]): EvictionRule[] {
+/**
+ * Compares the eviction rules by their hit ratios for sampled keys, averaged over the nodes that
+ * have evicted. Until then all rules do the same.
+ */
+export function evictionRules(nodes: readonly (Metrics | null)[]): EvictionRule[] {
+    const all = nodes.filter((each) => (metric(each, "storage.evictions") ?? 0) > 0);
     const live = all.map((each) => metricText(each, "predict", "policy_live")).find(Boolean);
     return RULES.flatMap(([id, name, field]) => {
         const known = all

@@ -119,6 +119,7 @@ function Answer({ url }: { url: string }) {
             <div className="answer">
                 <Change change={explanation.change} />
                 <LastResponse explanation={explanation} />
+                <Forecast forecast={explanation.forecast} />
                 <Rules rules={explanation.rules} />
             </div>
             <Requests outcomes={explanation.outcomes} />
@@ -250,6 +251,24 @@ function LastResponse({ explanation }: { explanation: Explanation }) {
                     </div>
                 ))}
             </dl>
+        </section>
+    );
+}
+
+function Forecast({ forecast }: Pick<Explanation, "forecast">) {
+    if (forecast === null) return null;
+    return (
+        <section data-testid="forecast">
+            <h2>Forecast</h2>
+            <p>{forecast.text}</p>
+            <p>
+                <strong>{forecast.decision}</strong>
+            </p>
+            {forecast.files.length === 0 ? null : (
+                <small>
+                    A request for it fetches these if they are stale: {forecast.files.join(", ")}
+                </small>
+            )}
         </section>
     );
 }

@@ -5,7 +5,7 @@ import { ActionDialog } from "../components/ActionDialog";
 import { Link } from "../components/Link";
 import { Panel } from "../components/Panel";
 import { Empty, Failed, Loading } from "../components/PanelState";
-import { describeEvent } from "../domain/describeEvent";
+import { describeEvent, prefetchReason } from "../domain/describeEvent";
 import {
     ago,
     bytes,
@@ -15,7 +15,6 @@ import {
     millis,
     NO_DATA,
     nodeName,
-    percent,
 } from "../domain/format";
 import { family } from "../domain/importance";
 import {
@@ -144,9 +143,7 @@ function Facts({ object, localCopy, history }: FactsProps) {
     const now = useDisplayedTime();
     const { state } = useView();
     const fill = history.find((event) => event.type === "fill");
-    const prefetched = history.find(
-        (event) => event.type === "prefetch" && event.used === undefined,
-    );
+    const prefetched = history.find((event) => event.type === "prefetch");
     const left = object?.expiresAt == null ? null : object.expiresAt - now;
     return (
         <dl className="facts-list">
@@ -170,7 +167,10 @@ function Facts({ object, localCopy, history }: FactsProps) {
                         : NO_DATA
                 }
             />
-            <Fact name="Prefetch reason" value={prefetchReason(prefetched)} />
+            <Fact
+                name="Prefetch reason"
+                value={prefetched === undefined ? NO_DATA : prefetchReason(prefetched)}
+            />
             <Fact name="SHA-256" value={object?.sha256 || NO_DATA} isCode />
         </dl>
     );
@@ -185,18 +185,6 @@ function cacheState(localCopy: LocalCopy | null, object: CachedObject | null): s
 function storedAt(localCopy: LocalCopy | null, now: number): string {
     if (localCopy === null || localCopy.storedAt === null) return NO_DATA;
     return `${ago(localCopy.storedAt, now)}, ${bytes(localCopy.bytes)}`;
-}
-
-function prefetchReason(event: WireEvent | undefined): string {
-    if (event?.type !== "prefetch") return NO_DATA;
-    const probability =
-        typeof event.score === "number" ? `, probability ${percent(event.score, 0)}` : "";
-    const reasons = {
-        page: "its page was requested",
-        expiry: "was about to expire",
-        purge: "was purged",
-    };
-    return `${reasons[event.reason ?? "expiry"]}${probability}`;
 }
 
 function Fact({ name, value, isCode }: { name: string; value: string; isCode?: boolean }) {

@@ -1,15 +1,19 @@
+import type { Metrics } from "../api/wire.gen";
 import { Block } from "../components/Block";
 import { EvictionRules } from "../components/EvictionRules";
 import { Link } from "../components/Link";
 import { PrefetchBars } from "../components/PrefetchBars";
-import { bytes, count, duration, millis, NO_DATA, percent } from "../domain/format";
-import { ratio } from "../domain/metrics";
+import { count, counted, duration, nodeName, percent, rate, waitingTime } from "../domain/format";
+import { metric, metricText } from "../domain/metrics";
 import {
     evictionRules,
-    fetchedAhead,
-    type PrefetchSummary,
-    prefetchSummary,
+    extraShare,
+    mostPrefetched,
+    type Warming,
+    warmingByOrigin,
+    warmingIn,
 } from "../domain/prediction";
+import { shortOrigin } from "../domain/routes";
 import { useEvents, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
 import { useLoadedWindow } from "../store/traffic";
@@ -22,75 +26,111 @@ const LISTED = 6;
 export function PredictScreen() {
     const { state } = useView();
     const windowMs = useLoadedWindow();
-    const summary = useEvents((events, end) => prefetchSummary(events, end, windowMs));
+    const warming = useEvents((events, end) => warmingIn(events, end, windowMs));
+    const metrics = state.nodes.map((each) => each.metrics);
+    const budgets = metrics.map((each) => metric(each, "predict.budget")).filter((b) => b !== null);
+    const budget = budgets.length === 0 ? null : Math.max(...budgets);
+    const rules = evictionRules(metrics);
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>
-            <Summary summary={summary} windowMs={windowMs} />
+            <div className="saved">
+                <p className="figure" data-testid="saved">
+                    {waitingTime(warming.savedSeconds)} <span>of waiting saved</span>
+                </p>
+                <div>
+                    <p>{explained(warming, budget, windowMs)}</p>
+                    {state.nodes.map(({ id, metrics }) => (
+                        <ModelProblem key={id} id={id} metrics={metrics} />
+                    ))}
+                </div>
+            </div>
             <Block
-                title="Prefetched objects"
+                title="Gain and cost"
                 note={
                     <span className="keys-of">
                         <i className="key hit" />
-                        used
-                        <i className="key unused" />
-                        not used
+                        waits saved
+                        <i className="key extra" />
+                        extra requests
                     </span>
                 }
             >
                 <PrefetchBars windowMs={windowMs} />
             </Block>
             <div className="two">
-                <Block title="Fetched ahead" note="used">
-                    <Ahead />
+                <Block title="Budget of each origin" note="extra requests since the nodes started">
+                    <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
                 </Block>
-                <Block title="Hit ratio by eviction rule">
-                    <EvictionRules rules={evictionRules(state.nodes.map((each) => each.metrics))} />
+                <Block title="Prefetched most often" note="visits expected">
+                    <MostPrefetched />
                 </Block>
             </div>
+            {rules.length === 0 ? null : (
+                <Block title="Hit ratio by eviction rule">
+                    <EvictionRules rules={rules} />
+                </Block>
+            )}
         </>
     );
 }
 
-function Summary({ summary, windowMs }: { summary: PrefetchSummary; windowMs: number }) {
+function explained(warming: Warming, budget: number | null, windowMs: number): string {
+    if (budget === 0) return "Prefetching is off. Turn it on with neuroctl predict on.";
+    const range = windowMs === 60_000 ? "minute" : duration(windowMs);
+    const { waits, waitsWithout, originRequests, originRequestsWithout } = warming;
+    if (waitsWithout === 0) return `Nothing was missing from the cache in the last ${range}.`;
     return (
-        <div className="saved">
-            <p className="figure" data-testid="waits">
-                {count(summary.used)} <span>{summary.used === 1 ? "wait" : "waits"} avoided</span>
-            </p>
-            <p>{explained(summary, windowMs === 60_000 ? "minute" : duration(windowMs))}</p>
-        </div>
+        `In the last ${range}, visitors waited for an origin ${counted(waits, "time")}; without prefetching it would have been ${count(waitsWithout)}. ` +
+        `The origins got ${counted(originRequests, "request")} instead of ${count(originRequestsWithout)}.`
     );
 }
 
-function explained(summary: PrefetchSummary, range: string): string {
-    const { used, unused, savedMs, wastedBytes, originBytes } = summary;
-    if (summary.isOff) return "Prefetching is off. Turn it on with neuroctl predict on.";
-    if (summary.isPaused) {
-        return `${count(used)} of ${count(used + unused)} prefetched objects were used. At least one node has paused prefetching, because too few of its own were.`;
-    }
-    if (used + unused === 0) return `Nothing was prefetched in the last ${range}.`;
-    const sooner = savedMs === null ? "" : `, and got it ${millis(Math.round(savedMs))} sooner`;
-    const share = ratio(wastedBytes, originBytes);
-    const cost = share === null ? "" : `, ${percent(share, 0)} of what the origins sent`;
+function ModelProblem({ id, metrics }: { id: number; metrics: Metrics | null }) {
+    const problem = metricText(metrics, "predict", "model_problem");
+    if (problem === "") return null;
     return (
-        `In the last ${range}, ${count(used)} requests found an object that had been fetched ahead${sooner}. ` +
-        `Another ${bytes(wastedBytes)} was fetched and never used${cost}.`
+        <p className="soft">
+            {nodeName(id)} continues with {metricText(metrics, "predict", "model")}: {problem}
+        </p>
     );
 }
 
-function Ahead() {
-    const all = useEvents((events, end) => fetchedAhead(events, end, LISTED));
+function Budgets({ origins, budget }: { origins: [string, Warming][]; budget: number }) {
+    if (origins.length === 0) return <p className="calm">No origin was requested yet.</p>;
+    return (
+        <ul className="ahead budgets">
+            {origins.map(([origin, warming]) => {
+                const extra = Math.max(0, extraShare(warming) ?? 0);
+                return (
+                    <li key={origin}>
+                        <code>{shortOrigin(origin)}</code>
+                        <span className="soft">{waitingTime(warming.savedSeconds)} saved</span>
+                        <i>
+                            <i style={{ width: `${Math.min(1, extra / budget || 0) * 100}%` }} />
+                        </i>
+                        <b>
+                            {percent(extra, 0)} of {percent(budget, 0)}
+                        </b>
+                    </li>
+                );
+            })}
+        </ul>
+    );
+}
+
+function MostPrefetched() {
+    const all = useEvents((events, end) => mostPrefetched(events, end, LISTED));
     if (all.length === 0) return <p className="calm">No prefetches in the loaded events.</p>;
     return (
         <ul className="ahead">
-            {all.map(({ key, times, used }) => (
+            {all.map(({ key, times, worth }) => (
                 <li key={key}>
                     <Link href={linkTo("/explain", explainQuery(key))}>
                         <code>{key}</code>
                     </Link>
                     <span className="soft">{times === 1 ? "once" : `${count(times)} times`}</span>
-                    <b>{used === null ? NO_DATA : percent(used, 0)}</b>
+                    <b>{rate(worth)}</b>
                 </li>
             ))}
         </ul>

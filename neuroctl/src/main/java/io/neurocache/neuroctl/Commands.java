@@ -46,7 +46,6 @@ import io.neurocache.neuroctl.predict.PredictActivateCommand;
 import io.neurocache.neuroctl.predict.PredictDeactivateCommand;
 import io.neurocache.neuroctl.predict.PredictOffCommand;
 import io.neurocache.neuroctl.predict.PredictOnCommand;
-import io.neurocache.neuroctl.predict.PredictReportCommand;
 import io.neurocache.neuroctl.predict.PredictStatusCommand;
 import io.neurocache.neuroctl.status.DoctorCommand;
 import io.neurocache.neuroctl.status.EventsCommand;
@@ -94,7 +93,6 @@ final class Commands {
                     new Section(
                             "Prediction",
                             List.of(
-                                    PredictReportCommand.class,
                                     PredictStatusCommand.class,
                                     PredictOnCommand.class,
                                     PredictOffCommand.class,

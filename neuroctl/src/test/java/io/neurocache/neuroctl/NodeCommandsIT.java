@@ -382,17 +382,13 @@ class NodeCommandsIT {
 
     @Test
     void reportsOfNodesArePrinted() {
-        pages.put(
-                "/metrics.json",
-                "{\"tls\":{\"certificate_left_s\":{\"node\":60}},\"predict\":{\"model\":\"abc\"}}");
+        pages.put("/metrics.json", "{\"tls\":{\"certificate_left_s\":{\"node\":60}}}");
         pages.put(
                 "/admin/slab",
                 "{\"classes\":[{\"class_bytes\":64,\"pages\":1,\"slots\":9,\"used_slots\":2}]}");
         assertEquals(0, run("cert", "show"));
         assertEquals("NODE  HOST  SECONDS_LEFT\nn1    node  60\n", out.toString(UTF_8));
-        out.reset();
-        assertEquals(0, run("predict", "status"));
-        assertEquals("NODE  METRIC  VALUE\nn1    model   abc\n", out.toString(UTF_8));
+
         out.reset();
         assertEquals(0, run("cache", "slabs"));
         assertTrue(out.toString(UTF_8).endsWith("64             1      9      2\n"), out::toString);
@@ -426,24 +422,38 @@ class NodeCommandsIT {
     }
 
     @Test
-    void theReportSaysWhatPredictionHasBrought() {
-        pages.put(
-                "/metrics.json",
-                "{\"predict\":{\"policy\":\"learned\",\"prefetching\":\"thrifty\",\"paused\":1,"
-                        + "\"prefetches\":40,\"prefetch_hits\":25,\"prefetch_late\":5,"
-                        + "\"wasted_bytes\":3145728,\"hit_ratio_gain\":0.025,"
-                        + "\"policy_hit_ratio\":0.861,\"policy_hit_ratio_lru\":null}}");
-        assertEquals(0, run("predict", "report"), err::toString);
+    void theStatusSaysWhatPredictionHasSaved() {
+        String counters =
+                """
+                "waits":30,"waits_without":40,"wait_seconds":3,"wait_seconds_without":4.5,
+                "origin_requests":50,"origin_requests_without":40
+                """;
+        String metrics =
+                """
+                {"storage":{"evictions":%d},"predict":{%s,"origins":{"shop":{%s}},"budget":0.25,
+                "model":"rate","model_problem":"no library","policy":"learned",
+                "policy_hit_ratio":0.861,"policy_hit_ratio_lru":0.8}}
+                """;
+        pages.put("/metrics.json", metrics.formatted(0, counters, counters));
+        assertEquals(0, run("predict", "status"), err::toString);
         assertEquals(
                 """
-                NODE  PREFETCHING      FETCHED  USEFUL  UNUSED   ADDED_HIT%  EVICTION  HIT%  LRU_HIT%
-                n1    thrifty, paused  40       30      3.0 MiB  +2.5        learned   86.1  -
-                Since the nodes started, 30 of 40 prefetched objects were requested.
+                Prefetching has saved 1.5 s of waiting: visitors waited for an origin 30 times instead of 40.
+
+                ORIGIN  SAVED  WAITS  WITHOUT  REQUESTS  WITHOUT  EXTRA%
+                shop    1.5 s  30     40       50        40       25
+
+                NODE  BUDGET%  MODELS  EVICTION  HIT%  LRU_HIT%
+                n1    25       rate    learned   -     -
+                n1: no library
                 """,
                 out.toString(UTF_8));
-        pages.put("/metrics.json", "{\"predict\":{\"prefetching\":\"off\"}}");
-        out.reset();
-        assertEquals(0, run("predict", "report"));
+        pages.put("/metrics.json", metrics.formatted(1, counters, counters));
+        assertEquals(0, run("predict", "status"));
+        assertTrue(out.toString(UTF_8).contains("learned   86.1  80.0"), out::toString);
+        pages.put("/metrics.json", "{\"predict\":{\"budget\":0}}");
+        assertEquals(0, run("predict", "status", "--json"));
+        assertEquals(0, run("predict", "status"));
         assertTrue(out.toString(UTF_8).contains("neuroctl predict on"), out::toString);
     }
 

@@ -1,19 +1,169 @@
 package io.neurocache.neuroctl.predict;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.MetricsTable;
+import io.neurocache.neuroctl.command.Json;
+import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
 @Command(
         name = "predict status",
-        header = "Show what prefetching and learned eviction achieve on each node.",
+        header = "Show how much waiting prediction has saved, and for how many more requests.",
         footer = {"neuroctl predict status", "neuroctl predict status --json"})
 public final class PredictStatusCommand implements Action {
+    private static final List<String> ORIGIN_HEADER =
+            List.of("ORIGIN", "SAVED", "WAITS", "WITHOUT", "REQUESTS", "WITHOUT", "EXTRA%");
+    private static final List<String> NODE_HEADER =
+            List.of("NODE", "BUDGET%", "MODELS", "EVICTION", "HIT%", "LRU_HIT%");
+
+    /** What has happened since the nodes started, and what would have without prefetching. */
+    private record Warming(
+            double savedSeconds,
+            long waits,
+            long waitsWithout,
+            long originRequests,
+            long originRequestsWithout) {
+        static final Warming NONE = new Warming(0, 0, 0, 0, 0);
+
+        Warming plus(JsonNode counters) {
+            return new Warming(
+                    savedSeconds
+                            + counters.path("wait_seconds_without").asDouble()
+                            - counters.path("wait_seconds").asDouble(),
+                    waits + counters.path("waits").asLong(),
+                    waitsWithout + counters.path("waits_without").asLong(),
+                    originRequests + counters.path("origin_requests").asLong(),
+                    originRequestsWithout + counters.path("origin_requests_without").asLong());
+        }
+
+        List<?> row(String origin) {
+            double extra =
+                    (double) (originRequests - originRequestsWithout)
+                            / Math.max(1, originRequestsWithout);
+            return List.of(
+                    origin,
+                    Output.number("%.1f s", savedSeconds),
+                    waits,
+                    waitsWithout,
+                    originRequests,
+                    originRequestsWithout,
+                    Output.number("%.0f", 100 * extra));
+        }
+    }
+
+    /**
+     * How a node predicts. Its hit ratios are NaN until it has evicted, because until then all
+     * policies do the same.
+     *
+     * @param modelProblem why it does not use the wanted models, or ""
+     * @param hitRatioLru what LRU would reach instead of the policy's hit ratio
+     */
+    private record Node(
+            String node,
+            double budget,
+            String model,
+            String modelProblem,
+            String eviction,
+            double hitRatio,
+            double hitRatioLru) {
+        static Node of(String node, JsonNode metrics) {
+            JsonNode predict = metrics.path("predict");
+            boolean hasEvicted = Json.number(metrics, "/storage/evictions") > 0;
+            return new Node(
+                    node,
+                    Json.number(predict, "/budget"),
+                    predict.path("model").asText(""),
+                    predict.path("model_problem").asText(""),
+                    predict.path("policy").asText(""),
+                    hasEvicted ? Json.number(predict, "/policy_hit_ratio") : Double.NaN,
+                    hasEvicted ? Json.number(predict, "/policy_hit_ratio_lru") : Double.NaN);
+        }
+
+        List<?> row() {
+            return List.of(
+                    node,
+                    Output.number("%.0f", 100 * budget),
+                    model,
+                    eviction,
+                    Output.number("%.1f", 100 * hitRatio),
+                    Output.number("%.1f", 100 * hitRatioLru));
+        }
+    }
+
     @Override
     public void run(Io io) throws IOException {
-        MetricsTable.print("/predict", List.of("NODE", "METRIC", "VALUE"), io);
+        Warming total = Warming.NONE;
+        Map<String, Warming> origins = new TreeMap<>();
+        List<Node> nodes = new ArrayList<>();
+        for (Reply.Member member : io.client().members()) {
+            String name = "n" + member.id();
+            try {
+                JsonNode metrics = EdgeClient.of(member, io).metrics();
+                nodes.add(Node.of(name, metrics));
+                total = total.plus(metrics.path("predict"));
+                for (var each : metrics.at("/predict/origins").properties()) {
+                    origins.put(
+                            each.getKey(),
+                            origins.getOrDefault(each.getKey(), Warming.NONE)
+                                    .plus(each.getValue()));
+                }
+            } catch (CommandException e) {
+                if (e.exitCode() != ExitCode.TRY_LATER) {
+                    throw e;
+                }
+                io.info(name + " is missing: " + e.getMessage());
+            }
+        }
+        if (io.format().isObject()) {
+            io.object(new Status(total, origins, nodes));
+        } else {
+            print(new Status(total, origins, nodes), io.out());
+        }
+    }
+
+    private record Status(Warming total, Map<String, Warming> origins, List<Node> nodes) {}
+
+    private static void print(Status status, Output out) throws IOException {
+        out.line(summary(status));
+        if (!status.origins().isEmpty()) {
+            out.line("");
+            out.table(
+                    ORIGIN_HEADER,
+                    List.copyOf(status.origins().entrySet()),
+                    each -> each.getValue().row(each.getKey()));
+        }
+        out.line("");
+        out.table(NODE_HEADER, status.nodes(), Node::row);
+        for (Node node : status.nodes()) {
+            if (!node.modelProblem().isEmpty()) {
+                out.line(node.node() + ": " + node.modelProblem());
+            }
+        }
+    }
+
+    private static String summary(Status status) {
+        if (!status.nodes().isEmpty()
+                && status.nodes().stream().allMatch(node -> node.budget() == 0)) {
+            return "Prefetching is off. Turn it on with neuroctl predict on.";
+        }
+        Warming total = status.total();
+        return String.format(
+                Locale.ROOT,
+                "Prefetching has saved %.1f s of waiting: visitors waited for an origin %d times"
+                        + " instead of %d.",
+                total.savedSeconds(),
+                total.waits(),
+                total.waitsWithout());
     }
 }

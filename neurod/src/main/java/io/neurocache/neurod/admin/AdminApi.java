@@ -26,6 +26,8 @@ import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.neurod.metrics.NodeMetrics;
+import io.neurocache.neurod.prediction.PredictionService;
+import io.neurocache.predict.warm.Forecast;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.slab.SlabMap;
@@ -35,6 +37,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -48,6 +51,7 @@ final class AdminApi {
     private static final int MAX_TOP = 200;
     private static final int DEFAULT_TOP = 50;
     private static final int DEFAULT_SECONDS = 10;
+
     private static final int MAX_BODY_BYTES = 64 << 10;
     private static final Map<String, Boolean> OK = Map.of("ok", true);
 
@@ -58,6 +62,7 @@ final class AdminApi {
     private final ClusterAccess cluster;
     private final EdgeMembership members;
     private final NodeEvents events;
+    private final PredictionService prediction;
 
     private final CatalogApi catalogApi;
     private final ConfigApi configApi;
@@ -71,6 +76,7 @@ final class AdminApi {
         this.cluster = parts.raft();
         this.members = members;
         this.events = parts.events();
+        this.prediction = parts.prediction();
 
         this.catalogApi = new CatalogApi(cluster);
         this.configApi = configApi;
@@ -207,14 +213,28 @@ final class AdminApi {
                 found -> {
                     Set<Integer> holders = new TreeSet<>();
                     found.forEach(entry -> Arrays.stream(entry.edges()).forEach(holders::add));
-                    exchange.eventLoop().execute(() -> explain(exchange, query, report, holders));
+                    var _ =
+                            prediction
+                                    .forecast(report.key())
+                                    .thenAcceptAsync(
+                                            forecast ->
+                                                    explain(
+                                                            exchange,
+                                                            query,
+                                                            explanation(report, holders, forecast)),
+                                            exchange.eventLoop());
                 });
     }
 
-    private void explain(Exchange exchange, Query query, UrlReport report, Set<Integer> holders) {
+    private Explanation explanation(
+            UrlReport report, Set<Integer> holders, Optional<Forecast> forecast) {
         int node = cluster.status().node();
         long now = System.currentTimeMillis();
         var explanation = Explanation.of(report, origins, node, members.members(), holders, now);
+        return forecast.map(explanation::with).orElse(explanation);
+    }
+
+    private void explain(Exchange exchange, Query query, Explanation explanation) {
         if (query.text("as").equals("text")) {
             Responses.ok(exchange, Responses.TEXT, ExplainText.render(explanation).getBytes(UTF_8));
         } else {

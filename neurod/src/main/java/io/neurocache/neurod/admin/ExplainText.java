@@ -32,6 +32,16 @@ final class ExplainText {
         }
         lines.add("  stored      " + stored(explanation));
         lines.add("");
+        ExplainedForecast forecast = explanation.forecast();
+        if (forecast != null) {
+            lines.addAll(wrapped(forecast.text()));
+            lines.addAll(wrapped(forecast.decisionText()));
+            if (!forecast.files().isEmpty()) {
+                lines.add("A request for it fetches these if they are stale:");
+                forecast.files().forEach(file -> lines.add(INDENT + file));
+            }
+            lines.add("");
+        }
         lines.addAll(wrapped(change.text()));
         if (!change.line().isEmpty()) {
             lines.add("");

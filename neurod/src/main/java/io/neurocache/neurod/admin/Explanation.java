@@ -5,8 +5,10 @@ import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.insight.StoredCopy;
 import io.neurocache.edge.insight.UrlReport;
 import io.neurocache.neurod.config.Origins;
+import io.neurocache.predict.warm.Forecast;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the cluster knows of a URL.
@@ -16,6 +18,7 @@ import java.util.TreeSet;
  * @param edges the IDs of all nodes with an edge, in order
  * @param holders the IDs of those that have stored a response, in order
  * @param now the time in milliseconds since 1970
+ * @param forecast null if prediction does not know the object
  */
 record Explanation(
         UrlReport report,
@@ -24,7 +27,8 @@ record Explanation(
         int node,
         Set<Integer> edges,
         Set<Integer> holders,
-        long now) {
+        long now,
+        @Nullable ExplainedForecast forecast) {
 
     /**
      * Explains a report.
@@ -48,7 +52,12 @@ record Explanation(
         Set<Integer> all = new TreeSet<>(edges);
         all.addAll(holders);
         return new Explanation(
-                report, Diagnosis.of(report, now), origins.file(), node, all, holders, now);
+                report, Diagnosis.of(report, now), origins.file(), node, all, holders, now, null);
+    }
+
+    Explanation with(Forecast known) {
+        return new Explanation(
+                report, diagnosis, file, node, edges, holders, now, ExplainedForecast.of(known));
     }
 
     /** Returns the line of the file that defines the route; 0 if it is unknown. */

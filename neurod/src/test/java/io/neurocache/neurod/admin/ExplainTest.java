@@ -21,6 +21,7 @@ import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.OriginsFile;
+import io.neurocache.predict.warm.Forecast;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -438,6 +439,39 @@ class ExplainTest {
             assertTrue(json.contains("\"keys\":{\"allow\":\"10.0.0.0/8\"}"), json);
             String all = json + AdminJson.write(OriginsJson.routes(origins.routes()));
             assertFalse(all.contains("SECRET"), all);
+        }
+    }
+
+    @Test
+    void showsTheForecastAndTheDecision() throws Exception {
+        Origins origins = origins("origins: [{ pattern: \"**\", origin: \"http://localhost\" }]");
+        try (VirtualEdge rig = start(origins)) {
+            RequestHead request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
+            Forecast forecast =
+                    new Forecast(
+                            600, .25, .3, .5, Forecast.Decision.BELOW_PRICE, List.of("/a.css"));
+            Explanation explanation =
+                    Explanation.of(
+                                    rig.edge().explain("/", request),
+                                    origins,
+                                    1,
+                                    Set.of(1),
+                                    Set.of(),
+                                    0)
+                            .with(forecast);
+            String text = ExplainText.render(explanation);
+            assertTrue(
+                    text.contains(
+                            """
+                            The chance of a visit within its lifetime of 10 min is 25 %.
+                            Not refreshed if it expired now: it is worth 0.30 visits, and the price is 0.50.
+                            A request for it fetches these if they are stale:
+                                /a.css
+                            """),
+                    text);
+            String json = AdminJson.write(ExplainJson.of(explanation));
+            assertTrue(json.contains("\"forecast\":{\"lifetime_s\":600,\"chance\":0.25,"), json);
+            assertTrue(json.contains("\"decision\":\"below-price\""), json);
         }
     }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.model.ModelFile;
 import io.neurocache.raft.ByteString;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -72,7 +74,7 @@ class ClusterConfigSlowIT {
     }
 
     @Test
-    void prefetchingIsSwitchedOnAllNodes() throws Exception {
+    void prefetchingAndModelsAreSwitchedOnAllNodes() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
             for (String state : List.of("off", "on")) {
                 try (RaftClient client = cluster.client(Duration.ofSeconds(30))) {
@@ -85,6 +87,16 @@ class ClusterConfigSlowIT {
                             () -> metrics(node).contains("\"prefetching\":\"" + state + "\""),
                             () -> "the node does not switch to " + state);
                 }
+            }
+
+            byte[] file = new ModelFile("{}", OnnxAgent.shippedFile().weights()).toByteArray();
+            try (RaftClient client = cluster.client(Duration.ofSeconds(30))) {
+                client.put(ModelNames.ACTIVE_KEY, ByteString.wrap(file));
+            }
+            String model = "\"model\":\"" + ModelFile.name(file).substring(0, 12) + "\"";
+            for (int i = 0; i < 3; i++) {
+                NeurodProcess node = cluster.node(i);
+                cluster.await(() -> metrics(node).contains(model), () -> "no " + model);
             }
         }
     }

@@ -1,0 +1,61 @@
+package io.neurocache.neurod.admin;
+
+import io.neurocache.predict.warm.Forecast;
+import java.util.List;
+import java.util.Locale;
+
+/** A {@link Forecast} and its decision, with a sentence for each. */
+record ExplainedForecast(
+        long lifetimeS,
+        double chance,
+        double worth,
+        double price,
+        String decision,
+        List<String> files,
+        String text,
+        String decisionText) {
+    static ExplainedForecast of(Forecast forecast) {
+        return new ExplainedForecast(
+                Math.round(forecast.lifetimeSeconds()),
+                forecast.chance(),
+                forecast.worth(),
+                forecast.price(),
+                Diagnosis.label(forecast.decision()),
+                forecast.files(),
+                text(forecast),
+                decisionText(forecast));
+    }
+
+    private static String text(Forecast forecast) {
+        if (forecast.lifetimeSeconds() == 0) {
+            return "No forecast, because there is no lifetime to refresh.";
+        }
+        return String.format(
+                Locale.ROOT,
+                "The chance of a visit within its lifetime of %s is %.0f %%.",
+                Diagnosis.duration(Math.round(forecast.lifetimeSeconds()) * 1_000),
+                100 * forecast.chance());
+    }
+
+    private static String decisionText(Forecast forecast) {
+        String price =
+                String.format(
+                        Locale.ROOT,
+                        "it is worth %.2f visits, and the price is %.2f.",
+                        forecast.worth(),
+                        forecast.price());
+        return switch (forecast.decision()) {
+            case REFRESH -> "Refreshed if it expired now: " + price;
+            case BELOW_PRICE -> "Not refreshed if it expired now: " + price;
+            case NO_BUDGET -> "Not refreshed: the budget of its origin is used up.";
+            case ONE_CLIENT -> "Not refreshed: only one client has requested it.";
+            case UNUSED -> "Not refreshed: no request has followed its last refreshes.";
+            case NOT_CACHEABLE ->
+                    "Not refreshed: its response is not cacheable, or its last refresh failed.";
+            case FORBIDDEN ->
+                    "Not refreshed: its route forbids it, its origin is failing, or the node is"
+                            + " busy.";
+            case OFF -> "Not refreshed: prefetching is off.";
+        };
+    }
+}
