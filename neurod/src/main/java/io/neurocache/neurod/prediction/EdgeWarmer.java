@@ -41,6 +41,9 @@ final class EdgeWarmer implements WarmedCache {
     /** With more fills for visitors in progress, origins are left to them. */
     private static final int BUSY_FILLS = 32;
 
+    /** How often a page may wake the thread without starting a fetch. */
+    private static final long WAKE_UP_NANOS = 1_000_000_000;
+
     private static final int MAX_ROUTES = 1_024;
     private static final int USER_AGENT_SLOTS = 256;
     private static final double NANOS = 1e9;
@@ -66,6 +69,7 @@ final class EdgeWarmer implements WarmedCache {
     private final @Nullable UserAgent[] userAgents = new UserAgent[USER_AGENT_SLOTS];
 
     private int running;
+    private long wakeUpNanos;
 
     private record Fetched(String key, CacheRefresher.Result result, long startNanos, long nanos) {}
 
@@ -77,6 +81,7 @@ final class EdgeWarmer implements WarmedCache {
         this.requests = requests;
         this.listener = listener;
         this.agent = new RationedAgent(models);
+        this.wakeUpNanos = requests.nanos();
         this.warmer = new Warmer(this, histories, agent, 0);
     }
 
@@ -88,7 +93,6 @@ final class EdgeWarmer implements WarmedCache {
      */
     boolean runOnce(EventRing ring, double budget) {
         warmer.setBudget(budget);
-        requests.allowWakeUp();
         long first = ring.removed();
         long end = ring.claimed();
         for (Event event = ring.peek();
@@ -102,6 +106,10 @@ final class EdgeWarmer implements WarmedCache {
         }
         agent.served(ring.removed() - first);
         long nanos = requests.nanos();
+        if (nanos - wakeUpNanos >= WAKE_UP_NANOS) {
+            wakeUpNanos = nanos;
+            requests.allowWakeUp();
+        }
         endFetches(nanos);
         if (requests.takePurgedMany()) {
             warmer.purgedMany(nanos / NANOS);

@@ -10,11 +10,14 @@ import java.util.List;
  * The rule {@code rate} makes the others. Confined to the prediction thread.
  */
 final class RationedAgent implements Agent {
-    /** Enough for all expiries of a small site, and a ten-thousandth of a core. */
-    private static final double PER_SECOND = 1;
+    /** Enough for all expiries of a small site, and about a five-thousandth of a core. */
+    private static final double PER_SECOND = 2;
 
-    private static final double PER_REQUEST = 1.0 / 500;
+    private static final double PER_REQUEST = 1.0 / 1_000;
     private static final double MAX_SAVED = 128;
+
+    /** A call of the models takes as long as this many more objects. */
+    private static final int CALL = 4;
 
     private final Agent models;
     private final Agent rule = new RateAgent();
@@ -35,9 +38,9 @@ final class RationedAgent implements Agent {
         ration = Math.min(MAX_SAVED, ration + (now - lastBatch) * PER_SECOND);
         lastBatch = now;
         float[] worth = rule.refreshWorth(batch, now);
-        int count = (int) Math.min(ration, batch.size());
+        int count = (int) Math.min(ration - CALL, batch.size());
         if (count > 0) {
-            ration -= count;
+            ration -= CALL + count;
             System.arraycopy(models.refreshWorth(batch.subList(0, count), now), 0, worth, 0, count);
         }
         return worth;

@@ -12,9 +12,9 @@ import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +23,23 @@ import org.jspecify.annotations.Nullable;
  * Passes the edge's events to the prediction thread, and allocates nothing for them.
  *
  * <p>Waking a thread costs about as much as a hit. So that thread takes events in batches, and is
- * woken only if it has no timer, the ring fills up, or a requested page has stale files. The first
- * {@value #FULL_EVENTS} hits of a batch are passed in full; after that those of one client in
- * {@value #SAMPLE}, so that a view of a page stays together.
+ * woken only if it has no timer, the ring fills up, or a requested page has stale files.
+ *
+ * <p>All misses are passed in full, and the hits among the first {@value #FULL_EVENTS} events of a
+ * batch. Later hits are only counted if their key was passed a moment ago, because they would
+ * belong to the same visit. After {@value #MORE_EVENTS} other keys, one client in {@value #SAMPLE}
+ * is left.
  */
 public final class RingObserver implements CacheObserver {
     private static final int EVENTS = 4_096;
-    private static final int FULL_EVENTS = 64;
-    private static final int SAMPLE = 16;
-    private static final int WATCH_SLOTS = 1 << 13;
+    private static final int FULL_EVENTS = 16;
+    private static final int MORE_EVENTS = 48;
+    private static final int SAMPLE = 8;
+
+    /** After a hit, others of its key are only counted for this part of its lifetime. */
+    private static final int QUIET_PART = 8;
+
+    private static final long MAX_QUIET_MILLIS = 5_000;
 
     /** The wake-ups for pages that may be saved up. */
     private static final int MAX_WAKE_UPS = 16;
@@ -41,22 +49,21 @@ public final class RingObserver implements CacheObserver {
 
     private static final int MAX_FIELD_CHARS = 256;
 
-    /** A watch counts time in units of 2<sup>24</sup> ns, about 17 ms. */
-    private static final int WATCH_SHIFT = 24;
-
-    /** A watch is at most 100 days ahead, so that its time cannot wrap around. */
-    private static final long MAX_WATCH_NANOS = 1L << 53;
-
     private final CacheObserver next;
     private final LongSupplier clock;
     private final AtomicInteger wakeUps = new AtomicInteger(MAX_WAKE_UPS);
     private final AtomicBoolean hasPurgedMany = new AtomicBoolean();
 
-    /** Null before the first request, like the watches before the first page. */
-    private volatile @Nullable EventRing ring;
+    private final AtomicInteger moreEvents = new AtomicInteger();
 
-    /** In each slot the hash of a page, and the time from which it has stale files. */
-    private volatile @Nullable AtomicLongArray watches;
+    /** From when pages have stale files. */
+    private final KeyTimes watches = new KeyTimes();
+
+    /** Until when hits are only counted. */
+    private final KeyTimes quiet = new KeyTimes();
+
+    /** Null before the first request. */
+    private volatile @Nullable EventRing ring;
 
     private volatile @Nullable Thread consumer;
     private volatile boolean isAsleep;
@@ -88,7 +95,7 @@ public final class RingObserver implements CacheObserver {
         Event event = claim(Kind.MISSED, key);
         if (event != null) {
             describe(event, route, request.fields(), visitor);
-            publish(event, isWatched(key));
+            publish(event, isWatched(event));
         }
     }
 
@@ -114,9 +121,9 @@ public final class RingObserver implements CacheObserver {
         }
         Outcome outcome = response.source();
         event.outcome = outcome;
-        boolean isUrgent = !hasMissed && isWatched(event.key);
+        boolean isUrgent = !hasMissed && isWatched(event);
         boolean isHit = outcome == Outcome.HIT || outcome == Outcome.STALE;
-        if (route == null || (isHit && !isUrgent && !isSampled(event, response.visitor()))) {
+        if (route == null || (isHit && !isUrgent && !isSampled(event, response))) {
             event.kind = Kind.COUNTED;
         } else {
             describe(event, route, response.request().fields(), response.visitor());
@@ -127,14 +134,25 @@ public final class RingObserver implements CacheObserver {
         publish(event, isUrgent);
     }
 
-    private boolean isSampled(Event event, Visitor visitor) {
+    private boolean isSampled(Event event, RequestRecord response) {
         long start = batchStart;
-        return event.number() - start < FULL_EVENTS
-                || Hashes.mix(visitor.address().hashCode() + start) % SAMPLE == 0;
+        if (event.number() - start >= FULL_EVENTS) {
+            if (quiet.compare(event.key, event.nanos) > 0) {
+                return false;
+            }
+            boolean hasPlace =
+                    moreEvents.get() < MORE_EVENTS && moreEvents.incrementAndGet() <= MORE_EVENTS;
+            if (!hasPlace
+                    && Hashes.mix(response.visitor().address().hashCode() + start) % SAMPLE != 0) {
+                return false;
+            }
+        }
+        long quietMillis = Math.min(response.lifetimeMillis() / QUIET_PART, MAX_QUIET_MILLIS);
+        quiet.put(event.key, event.nanos, TimeUnit.MILLISECONDS.toNanos(quietMillis));
+        return true;
     }
 
-    private void describe(Event event, Route route, Fields fields, Visitor visitor) {
-        event.nanos = clock.getAsLong();
+    private static void describe(Event event, Route route, Fields fields, Visitor visitor) {
         event.route = route;
         event.client = visitor.address();
         event.userAgent = shortened(fields.first("User-Agent"));
@@ -165,7 +183,6 @@ public final class RingObserver implements CacheObserver {
     private void add(Kind kind, String key) {
         Event event = claim(kind, key);
         if (event != null) {
-            event.nanos = clock.getAsLong();
             publish(event, false);
         }
     }
@@ -175,6 +192,7 @@ public final class RingObserver implements CacheObserver {
         if (event != null) {
             event.kind = kind;
             event.key = key;
+            event.nanos = clock.getAsLong();
         }
         return event;
     }
@@ -200,29 +218,15 @@ public final class RingObserver implements CacheObserver {
         }
     }
 
-    private boolean isWatched(String key) {
-        AtomicLongArray table = watches;
-        if (table == null) {
-            return false;
-        }
-        long watch = table.getOpaque(slot(key));
-        return (int) (watch >>> Integer.SIZE) == key.hashCode()
-                && (int) (clock.getAsLong() >> WATCH_SHIFT) - (int) watch >= 0;
-    }
-
-    private static int slot(String key) {
-        return (int) Hashes.mix(key.hashCode()) & (WATCH_SLOTS - 1);
+    private boolean isWatched(Event event) {
+        return wakeUps.get() > 0 && watches.compare(event.key, event.nanos) < 0;
     }
 
     // ---- For the prediction thread.
 
     /** Lets requests for a page wake the consumer after some nanoseconds. */
     void watch(String page, long inNanos) {
-        AtomicLongArray table = watches == null ? new AtomicLongArray(WATCH_SLOTS) : watches;
-        watches = table;
-        int from = (int) ((clock.getAsLong() + Math.min(inNanos, MAX_WATCH_NANOS)) >> WATCH_SHIFT);
-        table.setOpaque(
-                slot(page), (long) page.hashCode() << Integer.SIZE | Integer.toUnsignedLong(from));
+        watches.put(page, clock.getAsLong(), inNanos);
     }
 
     /** Allows another wake-up for a page. */
@@ -239,6 +243,7 @@ public final class RingObserver implements CacheObserver {
         EventRing made = ring;
         if (made != null) {
             batchStart = made.claimed();
+            moreEvents.set(0);
         }
         return made;
     }

@@ -41,9 +41,9 @@ class RationedAgentTest {
 
     @Test
     void ruleDecidesBeyondTheRation() {
-        assertEquals(128, decisionsOfModels(0));
+        assertEquals(128 - 4, decisionsOfModels(0));
         assertEquals(0, decisionsOfModels(0));
         agent.served(2_000);
-        assertEquals(10 + 4, decisionsOfModels(10));
+        assertEquals(20 + 2 - 4, decisionsOfModels(10));
     }
 }

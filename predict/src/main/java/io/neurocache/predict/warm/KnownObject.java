@@ -90,6 +90,11 @@ final class KnownObject {
         return isShared;
     }
 
+    /** Returns whether warming has changed when it expires. */
+    boolean isWarmed() {
+        return isWarmed;
+    }
+
     /** Returns the seconds that a miss takes. */
     double waitSeconds() {
         return wait > 0 ? wait : origin.meanWait();

@@ -196,7 +196,10 @@ public final class Warmer {
         for (PageFiles.File file : files.all()) {
             KnownObject object =
                     files.maxChance(file) < MIN_FILE_CHANCE ? null : objects.get(file.key);
-            if (object != null && obstacle(object) == null) {
+            // A file that was refreshed at its last expiry probably will be at the next one.
+            if (object != null
+                    && obstacle(object) == null
+                    && !(object.isWarmed() && object.due != null)) {
                 // A file that this view has left stale is not worth a wake-up for each view.
                 from = Math.min(from, Math.max(object.expires, now + MAX_DELAY_SECONDS));
             }
