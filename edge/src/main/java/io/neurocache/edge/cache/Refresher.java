@@ -156,7 +156,8 @@ public final class Refresher implements CacheRefresher {
             if (request == null) {
                 whenDone.accept(NOTHING);
             } else {
-                refresh(request, loop, source -> whenDone.accept(result(request, source)));
+                long start = cache.clock.millis();
+                refresh(request, loop, source -> whenDone.accept(result(request, source, start)));
             }
         });
     }
@@ -225,7 +226,7 @@ public final class Refresher implements CacheRefresher {
         }
     }
 
-    private Result result(CacheRequest request, Outcome source) {
+    private Result result(CacheRequest request, Outcome source, long startMillis) {
         Result stored =
                 cache.read(
                         acquire(request),
@@ -235,7 +236,8 @@ public final class Refresher implements CacheRefresher {
                             boolean isRenewed =
                                     state(request.key(), head) == State.FRESH
                                             && (source != Outcome.MISS
-                                                    || isYoung(head.freshness(), now));
+                                                    || head.freshness().responseTimeMillis()
+                                                            >= startMillis);
                             return isRenewed
                                     ? new Result(
                                             source,

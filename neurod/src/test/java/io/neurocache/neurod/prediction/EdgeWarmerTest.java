@@ -195,6 +195,17 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
+    void timeOfStaleWhileRevalidateCountsAsLifetime() throws IOException {
+        fields = "Cache-Control: max-age=1, stale-while-revalidate=9";
+        makePopular("/");
+        pass(8);
+        assertEquals(List.of(), prefetches());
+        pass(8);
+        assertEquals(1, prefetches().size());
+        assertTrue(isHit(get("/")));
+    }
+
+    @Test
     void refreshIsConditionalAndHasNothingOfAVisitor() throws IOException {
         fields = "Cache-Control: public, max-age=10\r\nVary: Accept-Encoding";
         String[] visitor = {
@@ -217,6 +228,15 @@ class EdgeWarmerTest implements PredictionListener {
         makePopular("/", "Cookie", "id=1");
         pass(11);
         assertEquals(List.of(), prefetches());
+    }
+
+    @Test
+    void failedRefreshIsNotRepeated() throws IOException {
+        makePopular("/");
+        fields = "Cache-Control: no-store";
+        pass(30);
+        assertEquals(1, prefetches().size());
+        assertEquals(Decision.NOT_CACHEABLE, warmer.forecast(SITE + "/").orElseThrow().decision());
     }
 
     @Test

@@ -61,10 +61,4 @@ public record OriginStats(
                 usedFetches + other.usedFetches,
                 Math.max(price, other.price));
     }
-
-    /** Returns the extra requests as a share of those without warming, like the budget. */
-    public double extraShare() {
-        return (double) (with.originRequests - without.originRequests)
-                / Math.max(1, without.originRequests);
-    }
 }

@@ -57,7 +57,7 @@ class WarmerTest {
         site.latency = .1;
         visit("/", 200, lifetime / 10);
         assertTrue(visit("/", 200, lifetime / 10) <= (lifetime < 3 ? 20 : 0));
-        assertTrue(site.stats().extraShare() <= .25);
+        assertTrue(site.originRequests <= 1.25 * site.stats().without().originRequests());
     }
 
     @Test
