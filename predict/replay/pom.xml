@@ -17,6 +17,10 @@
     </dependency>
     <dependency>
       <groupId>io.neurocache</groupId>
+      <artifactId>gpt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.neurocache</groupId>
       <artifactId>base</artifactId>
     </dependency>
     <dependency>

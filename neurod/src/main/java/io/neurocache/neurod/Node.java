@@ -171,6 +171,7 @@ final class Node implements AutoCloseable {
                             raft,
                             events.objects());
             open.add("prediction", prediction::close);
+            eviction.advisor().ifPresent(prediction::advise);
 
             metrics =
                     new NodeMetrics(

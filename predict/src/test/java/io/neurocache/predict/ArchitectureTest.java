@@ -21,6 +21,7 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideOutsideOfPackages(
                             "io.neurocache.predict.eviction",
+                            "io.neurocache.predict.forecast",
                             "io.neurocache.base",
                             "io.neurocache.slab",
                             "java.lang..",

@@ -10,8 +10,11 @@ public enum Eviction {
     S3FIFO(PolicyKind.S3FIFO),
     /** Greedy-Dual-Size-Frequency: evicts large, rarely requested objects first. */
     GDSF(PolicyKind.GDSF),
-    /** Evicts the object with the lowest value, learned from the times between requests. */
-    LEARNED(PolicyKind.LEARNED);
+    /**
+     * Evicts the object with the lowest value, learned from the times between requests and
+     * corrected by the PPO agent.
+     */
+    PPO(PolicyKind.LEARNED);
 
     private final PolicyKind kind;
 

@@ -143,7 +143,7 @@ public final class Options {
                 names = "--eviction",
                 paramLabel = "POLICY",
                 completionCandidates = Policies.class,
-                description = "${COMPLETION-CANDIDATES}. Default: learned.")
+                description = "${COMPLETION-CANDIDATES}. Default: ppo.")
         Value eviction = Value.NONE;
 
         @Option(

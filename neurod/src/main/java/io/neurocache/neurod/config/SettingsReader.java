@@ -58,7 +58,7 @@ final class SettingsReader {
         boolean hasOrigins = configErrors.count() == before;
         long slabBytes =
                 value(options.cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
-        Eviction eviction = choice(options.cache.eviction, Eviction.LEARNED);
+        Eviction eviction = choice(options.cache.eviction, Eviction.PPO);
         SecurityFiles raftSecurity = raftSecurity();
         HostPort listen = listen(nodes, id);
         Settings settings =
@@ -101,7 +101,7 @@ final class SettingsReader {
                 value(options.cache.objective, Values.oneOf(CacheObjective.class));
         if (objective != null && eviction.kind() != PolicyKind.LEARNED) {
             configErrors.add(
-                    options.cache.objective.source(), "only --eviction learned has an objective");
+                    options.cache.objective.source(), "only --eviction ppo has an objective");
         }
         return objective == null ? CacheObjective.HITS : objective;
     }

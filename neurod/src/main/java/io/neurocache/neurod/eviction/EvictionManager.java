@@ -4,6 +4,7 @@ import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
 import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.neurod.config.Eviction;
+import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GroupWeights;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;
@@ -111,6 +112,13 @@ public final class EvictionManager {
                 LOG.warn("cannot save the eviction model: {}", e.toString());
             }
         }
+    }
+
+    /** Returns a new advisor for the policy, if that is open and takes an agent's advice. */
+    public Optional<EvictionAdvisor> advisor() {
+        return Optional.ofNullable(running)
+                .flatMap(PolicyEviction::corrections)
+                .map(EvictionAdvisor::new);
     }
 
     /** Returns the name of the policy. */

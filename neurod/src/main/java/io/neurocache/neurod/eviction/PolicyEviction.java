@@ -8,12 +8,14 @@ import io.neurocache.neurod.config.CacheObjective;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.Reviewable;
 import io.neurocache.predict.eviction.SlabPolicy;
 import io.neurocache.predict.eviction.ValueTables;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Runs a single-threaded policy behind a lock that hits never wait for. Hits go to a {@link
@@ -148,12 +150,7 @@ public final class PolicyEviction implements EvictionPolicy {
 
     /** Returns the comparison with the fixed policies, if the policy is guarded by them. */
     public Optional<GuardStats> guardStats() {
-        lock.lock();
-        try {
-            return policy.guardStats();
-        } finally {
-            lock.unlock();
-        }
+        return locked(policy::guardStats);
     }
 
     /**
@@ -161,11 +158,53 @@ public final class PolicyEviction implements EvictionPolicy {
      * saving.
      */
     Optional<ValueTables> tables() {
+        return policy instanceof LearningPolicy learning
+                ? locked(learning::tables)
+                : Optional.empty();
+    }
+
+    /** Returns the part that an agent corrects, for any thread; empty for a fixed policy. */
+    Optional<Reviewable> corrections() {
+        return policy instanceof LearningPolicy learning
+                ? Optional.of(new LockedCorrections(learning.corrections()))
+                : Optional.empty();
+    }
+
+    private <T> T locked(Supplier<T> work) {
         lock.lock();
         try {
-            return policy instanceof LearningPolicy learning ? learning.tables() : Optional.empty();
+            return work.get();
         } finally {
             lock.unlock();
+        }
+    }
+
+    private final class LockedCorrections implements Reviewable {
+        private final Reviewable corrections;
+
+        LockedCorrections(Reviewable corrections) {
+            this.corrections = corrections;
+        }
+
+        @Override
+        public boolean needsReview() {
+            return locked(corrections::needsReview);
+        }
+
+        @Override
+        public Review review(int max) {
+            return locked(() -> corrections.review(max));
+        }
+
+        @Override
+        public void correct(long hash, float hitsPerEvictionAge) {
+            lock.lock();
+            try {
+                readBuffer.drain(hitConsumer);
+                corrections.correct(hash, hitsPerEvictionAge);
+            } finally {
+                lock.unlock();
+            }
         }
     }
 

@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * Confined to the prediction thread.
  */
 final class EdgeWarmer implements WarmedCache {
-    /** About 8 MB. */
-    private static final int MAX_HISTORIES = 32_768;
 
     /** With more fills for visitors in progress, origins are left to them. */
     private static final int BUSY_FILLS = 32;
@@ -49,7 +47,7 @@ final class EdgeWarmer implements WarmedCache {
     private static final double NANOS = 1e9;
     private static final double MILLIS = 1e3;
 
-    final Histories histories = new Histories(MAX_HISTORIES);
+    final Histories histories = new Histories(Histories.NODE_LIMIT);
 
     private final EdgeCore edge;
     private final CacheRefresher refresher;

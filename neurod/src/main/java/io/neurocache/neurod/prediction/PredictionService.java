@@ -5,8 +5,8 @@ import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.neurod.config.PrefetchBudget;
+import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.forecast.Agent;
-import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.Warmer;
@@ -56,6 +56,7 @@ public final class PredictionService implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("predict-switch").factory());
     private volatile PrefetchBudget budget;
     private volatile List<OriginStats> stats = List.of();
+    private volatile @Nullable EvictionAdvisor advisor;
     private volatile boolean isClosed;
 
     // Confined to the thread.
@@ -115,6 +116,10 @@ public final class PredictionService implements AutoCloseable {
         warmer = current;
         boolean isActive = current.runOnce(ring, budget.share());
         stats = current.stats();
+        EvictionAdvisor eviction = advisor;
+        if (eviction != null) {
+            eviction.advise(current.histories, agent, requests.nanos() / 1e9);
+        }
         for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
             tasks.remove().accept(current);
         }
@@ -125,14 +130,9 @@ public final class PredictionService implements AutoCloseable {
         }
     }
 
-    /**
-     * Runs a task with the histories on the prediction thread. Their keys are those of {@code
-     * Slab.keyHash}, and their times those of {@link #now}.
-     *
-     * @return false if it will not run, because there was no request yet or too many tasks wait
-     */
-    public boolean execute(Consumer<Histories> task) {
-        return submit(current -> task.accept(current.histories));
+    /** Lets the agent judge objects near eviction from now on. */
+    public void advise(EvictionAdvisor eviction) {
+        advisor = eviction;
     }
 
     private boolean submit(Consumer<EdgeWarmer> task) {
@@ -141,11 +141,6 @@ public final class PredictionService implements AutoCloseable {
             requests.wake();
         }
         return isAccepted;
-    }
-
-    /** Returns the time of the histories, in seconds. */
-    public double now() {
-        return requests.nanos() / 1e9;
     }
 
     /** Returns the forecast for a cache key; empty if there is none, or not within seconds. */

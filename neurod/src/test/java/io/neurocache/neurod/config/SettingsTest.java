@@ -50,7 +50,7 @@ final class SettingsTest {
         flag("--objective", "time");
         assertEquals(CacheObjective.TIME, read().objective());
         flag("--eviction", "lru");
-        assertEquals(List.of("--objective: only --eviction learned has an objective"), errors());
+        assertEquals(List.of("--objective: only --eviction ppo has an objective"), errors());
     }
 
     @Test
@@ -96,7 +96,7 @@ final class SettingsTest {
         assertEquals(Path.of("/home/me/.local/state/neurocache/1"), settings.dataDirectory());
         assertEquals(1L << 30, settings.slabBytes());
         assertEquals(256L << 20, settings.limits().get(Limit.MAX_BODY));
-        assertEquals(Eviction.LEARNED, settings.eviction());
+        assertEquals(Eviction.PPO, settings.eviction());
         assertEquals(Routes.NONE, settings.routes());
         assertEquals(Duration.ZERO, settings.drainDelay());
         assertEquals(
@@ -197,7 +197,7 @@ final class SettingsTest {
                 List.of(
                         "origins.yaml:1:1: unknown key \"x\"",
                         "--slab-size: \"1m\": must be between 8MiB and 256GiB",
-                        "--eviction: \"clock\": must be lru, s3fifo, gdsf or learned",
+                        "--eviction: \"clock\": must be lru, s3fifo, gdsf or ppo",
                         "--edge-listen: \"8080\": no port",
                         "--tls-cert: requires --tls-key",
                         "--limit: \"idle\": must be KEY=VALUE",
@@ -321,7 +321,7 @@ final class SettingsTest {
         assertTrue(line.startsWith("id=1 data-dir=/home/me/"), line);
         assertTrue(
                 line.contains(
-                        " slab-size=1GiB eviction=learned objective=hits prefetch-budget=25%"
+                        " slab-size=1GiB eviction=ppo objective=hits prefetch-budget=25%"
                                 + " nodes=1 "),
                 line);
         assertTrue(line.contains(" raft-listen=127.0.0.1:7000 raft-security=none "), line);

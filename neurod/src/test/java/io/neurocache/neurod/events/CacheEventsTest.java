@@ -33,7 +33,7 @@ class CacheEventsTest {
     void open() throws IOException {
         EvictionManager eviction =
                 new EvictionManager(
-                        Eviction.LEARNED,
+                        Eviction.PPO,
                         CacheObjective.HITS,
                         TestEdge.SLAB_BYTES,
                         folder.resolve("values"));
@@ -112,7 +112,7 @@ class CacheEventsTest {
                 all.stream().map(EventRecorder.Event::type).toList());
         assertEquals("\"stats\":" + metrics, all.getFirst().members());
         assertEquals(0L, all.get(1).get("base"));
-        assertEquals("learned", all.get(2).get("name"));
+        assertEquals("ppo", all.get(2).get("name"));
         events.publishState();
         assertEquals(List.of(), recorder.drainText());
     }

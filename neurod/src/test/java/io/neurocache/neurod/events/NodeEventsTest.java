@@ -76,7 +76,7 @@ class NodeEventsTest {
     void allEventsConformToTheSchema() throws IOException {
         EvictionManager eviction =
                 new EvictionManager(
-                        Eviction.LEARNED,
+                        Eviction.PPO,
                         CacheObjective.HITS,
                         TestEdge.SLAB_BYTES,
                         folder.resolve("values"));

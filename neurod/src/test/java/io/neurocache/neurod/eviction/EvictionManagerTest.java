@@ -55,12 +55,12 @@ class EvictionManagerTest {
 
     @Test
     void continuesWithTheSavedStateAfterARestart() throws IOException {
-        EvictionManager first = manager(Eviction.LEARNED);
+        EvictionManager first = manager(Eviction.PPO);
         load(first.open(new MapWords()), 3_000);
         first.save();
         ValueTables learned = saved();
         assertEquals(3_000, learned.requests());
-        EvictionManager second = manager(Eviction.LEARNED);
+        EvictionManager second = manager(Eviction.PPO);
         EvictionPolicy policy = second.open(new MapWords());
         second.save();
         assertArrayEquals(learned.weights(), saved().weights());
@@ -72,7 +72,7 @@ class EvictionManagerTest {
     @Test
     void startsUntrainedIfTheFileIsCorrupt() throws IOException {
         Files.writeString(folder.resolve("values"), "NEUROTAB, or what is left of it by now");
-        EvictionManager manager = manager(Eviction.LEARNED);
+        EvictionManager manager = manager(Eviction.PPO);
         load(manager.open(new MapWords()), 100);
         manager.save();
         assertEquals(100, saved().requests());
@@ -119,7 +119,7 @@ class EvictionManagerTest {
 
     private int slowObjectsKept(CacheObjective objective) {
         EvictionPolicy policy =
-                new EvictionManager(Eviction.LEARNED, objective, SLAB_BYTES, folder.resolve("none"))
+                new EvictionManager(Eviction.PPO, objective, SLAB_BYTES, folder.resolve("none"))
                         .open(new MapWords());
         return oddObjectsKept(policy, new OriginCost(.01, 0), new OriginCost(.09, 0));
     }
@@ -149,6 +149,15 @@ class EvictionManagerTest {
     }
 
     @Test
+    void onlyTheLearnedPolicyHasAnAdvisor() {
+        for (Eviction eviction : Eviction.values()) {
+            EvictionManager manager = manager(eviction);
+            manager.open(new MapWords());
+            assertEquals(eviction == Eviction.PPO, manager.advisor().isPresent());
+        }
+    }
+
+    @Test
     void savesNothingForAFixedPolicy() {
         for (Eviction eviction : new Eviction[] {Eviction.LRU, Eviction.S3FIFO}) {
             EvictionManager manager = manager(eviction);
@@ -163,7 +172,7 @@ class EvictionManagerTest {
     void keepsWorkingIfTheStateCannotBeSaved() {
         EvictionManager manager =
                 new EvictionManager(
-                        Eviction.LEARNED,
+                        Eviction.PPO,
                         CacheObjective.HITS,
                         SLAB_BYTES,
                         folder.resolve("none/values"));

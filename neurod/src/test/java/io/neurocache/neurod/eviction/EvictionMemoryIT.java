@@ -12,7 +12,7 @@ class EvictionMemoryIT {
 
     @Test
     void millionsOfObjectsFitWithoutMoreHeap() throws IOException, InterruptedException {
-        double bytes = FullCache.bytesPerObject("learned", OBJECTS);
+        double bytes = FullCache.bytesPerObject("ppo", OBJECTS);
         assertTrue(bytes <= 40 + GHOSTS, bytes + " bytes per object");
     }
 }

@@ -41,9 +41,9 @@ class EvictionSlowIT {
 
     @Test
     void aPolicyManagesTheObjectsOfAnEarlierProcess() throws Exception {
-        Path data = folder.resolve("learned");
-        overfill(data, "learned");
-        try (NeurodProcess node = start(data, "learned")) {
+        Path data = folder.resolve("ppo");
+        overfill(data, "ppo");
+        try (NeurodProcess node = start(data, "ppo")) {
             assertTrue(node.metric("objects") > 60, "the objects are recovered");
             fill(node, OBJECTS, OBJECTS / 2);
             assertTrue(node.metric("evictions") > OBJECTS / 8, "the recovered objects are evicted");

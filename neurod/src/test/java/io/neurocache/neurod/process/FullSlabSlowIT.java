@@ -95,7 +95,7 @@ class FullSlabSlowIT {
         EdgeCounters counters = new EdgeCounters();
         EvictionManager eviction =
                 new EvictionManager(
-                        Eviction.LEARNED, CacheObjective.HITS, SLAB_BYTES, data.resolve("values"));
+                        Eviction.PPO, CacheObjective.HITS, SLAB_BYTES, data.resolve("values"));
         SlabConfig config = SlabConfig.of(data.resolve("slab/slab.dat"), SLAB_BYTES);
         try (ResponseStore store =
                 ResponseStore.open(config, eviction::open, EvictionListener.NONE, counters)) {

@@ -50,6 +50,9 @@ final class AccessHistories {
     private static final int COUNT = 42;
     private static final int LIFE = 49;
 
+    /** The advice is a correction in the low half of a byte, and when it was judged in the high. */
+    private static final int HALF_BYTE = 0xF;
+
     private static final long NEW = packed(0, NO_GAP, NO_GAP, 0, 0, 0);
 
     private final OffHeapTable nodes = new OffHeapTable(NODE_BYTES);
@@ -59,6 +62,9 @@ final class AccessHistories {
 
     /** Groups, by node. Takes no memory if no object has one. */
     private final OffHeapTable groups = new OffHeapTable(1);
+
+    /** What an agent has said, by node. Takes no memory without one. */
+    private final OffHeapTable advice = new OffHeapTable(1);
 
     /** Mean of log2 of the costs, for objects without one. */
     private float meanCostLog;
@@ -71,6 +77,7 @@ final class AccessHistories {
         nodes.putLong(node, WORD, NEW);
         copyCost((byte) 0, node);
         setGroup(node, GroupWeights.NONE);
+        setAdvice(node, 0);
     }
 
     /** Copies a node's history to another node. */
@@ -79,6 +86,7 @@ final class AccessHistories {
         nodes.putLong(to, WORD, word(node));
         copyCost(costs.getByte(node, 0), to);
         setGroup(to, group(node));
+        setAdvice(to, advice.getByte(node, 0));
     }
 
     /** Records a request. */
@@ -116,6 +124,30 @@ final class AccessHistories {
     void setGroup(int node, int group) {
         if (group != group(node)) {
             groups.putByte(node, 0, (byte) group);
+        }
+    }
+
+    /** Returns the bin of an object's {@linkplain Corrections correction}, below 16; 0 for none. */
+    int correction(int node) {
+        return advice.getByte(node, 0) & HALF_BYTE;
+    }
+
+    void setCorrection(int node, int bin) {
+        setAdvice(node, judged(node) << 4 | bin);
+    }
+
+    /** Returns the step of an object's age at which it was last judged, below 16; 0 for none. */
+    int judged(int node) {
+        return advice.getByte(node, 0) >> 4 & HALF_BYTE;
+    }
+
+    void setJudged(int node, int step) {
+        setAdvice(node, step << 4 | correction(node));
+    }
+
+    private void setAdvice(int node, int value) {
+        if ((byte) value != advice.getByte(node, 0)) {
+            advice.putByte(node, 0, (byte) value);
         }
     }
 

@@ -3,7 +3,7 @@ package io.neurocache.predict.eviction;
 /**
  * Features of an object at a moment, the input of the learned policy. They are binned and packed
  * into one word, from the lowest bit: age 5, count 3, last gap 4, earlier gaps 4, short rate 4,
- * long rate 4, size 5, lifetime rate 4, cached 1.
+ * long rate 4, size 5, lifetime rate 4, cached 1, correction 4.
  *
  * <p>Ages and gaps are binned by their logarithm relative to the eviction age, so that a bin means
  * the same at every cache size.
@@ -18,6 +18,7 @@ final class Features {
     static final int SIZE = 24;
     static final int LIFE = 29;
     static final int CACHED = 33;
+    static final int CORRECTION = 34;
 
     /** Object classes within one size class, each with its own list for the victim search. */
     static final int KINDS = 16;

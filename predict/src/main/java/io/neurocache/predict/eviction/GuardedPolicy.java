@@ -129,6 +129,11 @@ final class GuardedPolicy implements LearningPolicy {
     }
 
     @Override
+    public Reviewable corrections() {
+        return learned.corrections();
+    }
+
+    @Override
     public void restore(ValueTables tables) {
         learned.restore(tables);
     }

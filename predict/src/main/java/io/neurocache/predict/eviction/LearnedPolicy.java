@@ -16,13 +16,14 @@ import java.util.SplittableRandom;
  * <p>An object's history outlives its stay in the cache ({@link ObjectTable}). The model learns
  * from cached, rejected and evicted objects alike ({@link ValueModelTrainer}); otherwise it would
  * never notice its mistakes. Only a few objects are considered as victims ({@link VictimSearch}).
+ * An agent may correct their values ({@link Corrections}).
  *
  * <p>Related work: Beckmann, Chen, Cidon, "LHD: improving cache hit rate by maximizing hit
  * density", NSDI 2018 (value per time and byte, from age); Song, Berger, Li, Lloyd, "Learning
  * relaxed Belady for content distribution network caching", NSDI 2020 (a model trained online on
  * gaps and decayed counts); Aggarwal, Wolf, Yu 1999 (an LRU list for each size class).
  *
- * <p>Takes 38 bytes off the heap for each object, cached or remembered, 3 MB for samples and 34 KB
+ * <p>Takes 39 bytes off the heap for each object, cached or remembered, 3 MB for samples and 34 KB
  * for the model. A hit costs two list moves and its share of learning, a miss in a full cache about
  * 30 valuations.
  */
@@ -30,6 +31,7 @@ final class LearnedPolicy implements LearningPolicy {
     private final ObjectTable objects;
     private final ValueModelTrainer trainer;
     private final VictimSearch search;
+    private final Corrections corrections;
     private long setCapacity;
 
     LearnedPolicy(PolicyConfig config) {
@@ -37,17 +39,22 @@ final class LearnedPolicy implements LearningPolicy {
         SplittableRandom random = new SplittableRandom(config.seed());
         objects = new ObjectTable(Features.CLASSES, random);
         trainer = new ValueModelTrainer(config, objects, random);
-        search = new VictimSearch(Features.CLASSES, config.objective(), objects, trainer);
+        corrections = new Corrections(objects, trainer);
+        search =
+                new VictimSearch(
+                        Features.CLASSES, config.objective(), objects, trainer, corrections);
     }
 
     @Override
     public boolean admit(long hash, long bytes, float cost, int group) {
         int node = requestOutside(hash, bytes);
         trainer.missed(node, cost, group);
+        float value = trainer.value(node);
+        corrections.missed(node, value);
         // After the capacity has shrunk, the cache may exceed it by many objects. The object
         // competes for its own bytes only: planning to evict the whole excess would take long.
         long missing = Math.min(bytes, objects.cachedBytes() + bytes - setCapacity);
-        return search.plan(missing, trainer.value(node), bytes);
+        return search.plan(missing, value, bytes);
     }
 
     @Override
@@ -68,6 +75,7 @@ final class LearnedPolicy implements LearningPolicy {
         int node = objects.nodeOf(id);
         if (node != NONE) {
             trainer.request(node);
+            corrections.hit(node);
             objects.move(node, trainer.classOf(node));
         }
     }
@@ -114,6 +122,11 @@ final class LearnedPolicy implements LearningPolicy {
     @Override
     public Optional<ValueTables> tables() {
         return trainer.tables();
+    }
+
+    @Override
+    public Reviewable corrections() {
+        return corrections;
     }
 
     @Override

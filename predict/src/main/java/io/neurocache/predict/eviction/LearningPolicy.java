@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * A policy that learns, and can start from saved tables. Confined to one thread at a time, as every
- * policy. Each of these methods copies 36 KB.
+ * policy. Saving and restoring copy 36 KB.
  */
 public interface LearningPolicy extends Policy {
     @Override
@@ -23,4 +23,7 @@ public interface LearningPolicy extends Policy {
      * histories stay.
      */
     void restore(ValueTables tables);
+
+    /** Returns the part through which an agent corrects its values. */
+    Reviewable corrections();
 }

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  * #MAX_GHOSTS}. So an object gets another node when it enters or leaves the cache, and takes its
  * {@link AccessHistories history} along. There is one list of cached objects per class, and one
  * list of ghosts. The oldest ghost is dropped when there are more than 65,536 ghosts and more than
- * twice as many as cached objects. 38 bytes per node, off the heap; ghosts take at most 10 MB.
+ * twice as many as cached objects. 39 bytes per node, off the heap; ghosts take at most 10 MB.
  */
 final class ObjectTable {
     static final int NONE = -1;

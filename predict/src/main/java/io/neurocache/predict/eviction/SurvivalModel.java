@@ -46,7 +46,7 @@ final class SurvivalModel {
     private static final int AGE = GAP_GAPS + 16 * 16;
     private static final int LIFE_COUNT = AGE + 32;
     private static final int CACHED = LIFE_COUNT + 16 * 8;
-    private static final int ENTRIES = CACHED + 2;
+    private static final int ENTRIES = CACHED + 2 * 16;
     static final int TABLES = 9;
 
     /** Number of weights. A change of any table requires a new {@link ValueTables#LAYOUT}. */
@@ -182,7 +182,8 @@ final class SurvivalModel {
         offsets[5] = HEADS * (GAP_GAPS + gap * 16 + bits(features, Features.GAPS, 4));
         offsets[6] = HEADS * (AGE + age);
         offsets[7] = HEADS * (LIFE_COUNT + bits(features, Features.LIFE, 4) * 8 + count);
-        offsets[8] = HEADS * (CACHED + bits(features, Features.CACHED, 1));
+        int correction = bits(features, Features.CORRECTION, 4);
+        offsets[8] = HEADS * (CACHED + correction * 2 + bits(features, Features.CACHED, 1));
     }
 
     private static int bits(long features, int from, int length) {

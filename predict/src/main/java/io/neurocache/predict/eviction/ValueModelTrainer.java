@@ -155,6 +155,11 @@ final class ValueModelTrainer {
         return model.value(features(node), prior(node), usesBothHeads()) - cost(node);
     }
 
+    /** Returns log2 of the hits per eviction age that the model expects without a correction. */
+    float hitsLog(int node) {
+        return model.value(ownFeatures(node), ownPrior(node), usesBothHeads());
+    }
+
     private boolean usesBothHeads() {
         return SurvivalModel.horizon(1) * evictionAge() * SECOND_HEAD_INTERVALS
                 <= (float) (requestsBefore + now);
@@ -192,12 +197,20 @@ final class ValueModelTrainer {
     }
 
     private long features(int node) {
+        return ownFeatures(node) | (long) accessHistories.correction(node) << Features.CORRECTION;
+    }
+
+    private long ownFeatures(int node) {
         return accessHistories.features(node, (int) now, perEvictionAge, evictionAgeLog)
                 | (long) Features.sizeClass(objects.bytes(node)) << Features.SIZE
                 | (objects.isCached(node) ? 1L << Features.CACHED : 0);
     }
 
     private float prior(int node) {
+        return ownPrior(node) + Corrections.prior(accessHistories.correction(node));
+    }
+
+    private float ownPrior(int node) {
         int age = age(node);
         float rate = accessHistories.longRate(node, age, perEvictionAge);
         return SurvivalModel.prior(rate, age, perEvictionAge);

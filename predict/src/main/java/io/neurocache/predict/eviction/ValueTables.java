@@ -11,7 +11,7 @@ import io.neurocache.base.Check;
  */
 public final class ValueTables {
     /** Version of the layout; changes with every change of a bin, a table or a head. */
-    public static final int LAYOUT = 1;
+    public static final int LAYOUT = 2;
 
     /** Number of weights, and of sums of squares. */
     public static final int LENGTH = SurvivalModel.LENGTH;

@@ -32,6 +32,7 @@ final class VictimSearch {
     private final Objective objective;
     private final ObjectTable objects;
     private final ValueModelTrainer trainer;
+    private final Corrections corrections;
     private final VictimHeap victimHeap = new VictimHeap();
 
     private final int[] leftovers = new int[MAX_LEFTOVERS];
@@ -60,7 +61,13 @@ final class VictimSearch {
     /** One bit per node: whether it is planned to be evicted. */
     private final OffHeapTable leaving = new OffHeapTable(1);
 
-    VictimSearch(int classes, Objective objective, ObjectTable objects, ValueModelTrainer trainer) {
+    VictimSearch(
+            int classes,
+            Objective objective,
+            ObjectTable objects,
+            ValueModelTrainer trainer,
+            Corrections corrections) {
+        this.corrections = corrections;
         this.objective = objective;
         this.objects = objects;
         this.trainer = trainer;
@@ -92,6 +99,7 @@ final class VictimSearch {
         }
         gather();
         float lowest = victimHeap.lowestValue();
+        corrections.searched(lowest);
         boolean agreed = takeLowest(bytes, value, incomingBytes);
         end(agreed);
         rejections = 0;
@@ -266,6 +274,7 @@ final class VictimSearch {
         while (leftoverCount < MAX_LEFTOVERS && victimHeap.size() > 0) {
             int node = victimHeap.lowest();
             if (!isLeaving(node) && (leftoverCount == 0 || leftovers[leftoverCount - 1] != node)) {
+                corrections.nearEviction(node);
                 leftovers[leftoverCount] = node;
                 leftoverValue[leftoverCount] = victimHeap.lowestValue();
                 leftoverTime[leftoverCount] = victimHeap.lowestTime();

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * probation. Confined to one thread.
  */
 public final class Histories {
+    /** The number of objects in a node's table: about 8 MB. */
+    public static final int NODE_LIMIT = 32_768;
+
     private static final double PROTECTED_SHARE = .75;
     private static final int CLIENT_SLOTS = 1 << 12;
 

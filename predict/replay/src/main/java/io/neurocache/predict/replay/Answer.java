@@ -195,7 +195,7 @@ final class Answer {
         }
         if (options.goal() != Goal.MONEY && !Double.isNaN(best.monthlyCost())) {
             notes.add(
-                    "learned does not consider prices here. If you pay for traffic, try --objective"
+                    "ppo does not consider prices here. If you pay for traffic, try --objective"
                             + " money.");
         }
         notes.add(

@@ -61,8 +61,8 @@ public final class ReplayMain {
             completionCandidates = Policies.class,
             description =
                     "Policies to compare: all, or some of ${COMPLETION-CANDIDATES}. Default:"
-                            + " learned,lru.")
-    String policies = "learned,lru";
+                            + " ppo,lru.")
+    String policies = "ppo,lru";
 
     @Option(
             names = "--ttl",
@@ -76,6 +76,14 @@ public final class ReplayMain {
             description =
                     "With --ttl: extra requests to origins that keep objects warm. Default: 25%%.")
     String budget = "25%";
+
+    @Option(
+            names = "--model",
+            paramLabel = "MODEL",
+            description =
+                    "What values objects for ppo and for prefetching: shipped, a file of neurod"
+                            + " train, or the rule rate. Default: shipped.")
+    String model = ReplayOptions.SHIPPED;
 
     @Option(
             names = "--objective",
@@ -181,6 +189,7 @@ public final class ReplayMain {
                         ReplayPolicy.parse(policies),
                         goal,
                         Lifetime.parse(ttl, budget),
+                        model,
                         Prices.parse(prices),
                         seed,
                         output,

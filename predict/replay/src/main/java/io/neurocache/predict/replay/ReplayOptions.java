@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param contenders the policies to compare, the recommended one first
  * @param goal what policies maximize if they have a choice
  * @param lifetime of all objects
+ * @param model of the agent: {@code shipped}, {@code rate} or a file
  * @param prices for the recommended size
  * @param seed of all random choices
  * @param output format of the report
@@ -27,10 +28,17 @@ public record ReplayOptions(
         List<ReplayPolicy> contenders,
         Goal goal,
         Lifetime lifetime,
+        String model,
         Prices prices,
         long seed,
         ReplayOutput output,
         Optional<Path> plot) {
+    /** The models that come with NeuroCache. */
+    public static final String SHIPPED = "shipped";
+
+    /** The rule that replaces the models. */
+    public static final String RATE = "rate";
+
     /** Copies the lists, and checks the log format and that there is something to replay. */
     public ReplayOptions {
         files = List.copyOf(files);

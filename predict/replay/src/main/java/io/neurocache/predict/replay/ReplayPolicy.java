@@ -11,8 +11,10 @@ public enum ReplayPolicy {
     LRU,
     S3FIFO,
     GDSF,
+    PPO,
+    /** The learned policy without its agent. */
     LEARNED,
-    /** The learned policy without its guard. */
+    /** The same without its guard. */
     UNGUARDED,
     /** See {@link RatePolicy}. */
     RATE,
@@ -28,7 +30,7 @@ public enum ReplayPolicy {
 
     /** Returns whether it is only for comparison, and no node has it. */
     boolean isReference() {
-        return compareTo(UNGUARDED) >= 0;
+        return compareTo(LEARNED) >= 0;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.predict.eviction.EvictionAdvisor;
+import io.neurocache.predict.eviction.LearningPolicy;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -7,6 +9,9 @@ import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.model.ModelException;
+import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.warm.Request;
 import io.neurocache.predict.warm.Response;
@@ -16,6 +21,7 @@ import io.neurocache.predict.warm.Warmer;
 import io.neurocache.slab.SlabConfig;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -41,8 +47,6 @@ final class SiteReplay implements WarmedCache, Closeable {
     /** The share of such a slab that slots fill, as measured at 1 GiB. */
     private static final double USABLE = .9;
 
-    private static final int MAX_HISTORIES = 50_000;
-
     private final Trace trace;
     private final ReplayOptions options;
     private final ReplayPolicy policy;
@@ -56,14 +60,17 @@ final class SiteReplay implements WarmedCache, Closeable {
     private final double[] expires;
     private final Map<Miss, Long> misses = new EnumMap<>(Miss.class);
     private final Simulation cache;
-    private final Histories histories = new Histories(MAX_HISTORIES);
-    private final Agent agent = new RateAgent();
+    private final Histories histories = new Histories(Histories.NODE_LIMIT);
+    private final Agent agent;
     private final Warmer warmer;
 
     /** The keys that the warmer knows by name, and those that it wants fetched. */
     private final Map<String, Integer> keys = new HashMap<>();
 
     private final Queue<String> wanted = new ArrayDeque<>();
+
+    private @Nullable EvictionAdvisor advisor;
+
     private long prefetches;
     private double missedBytes;
     private double missedMillis;
@@ -77,8 +84,10 @@ final class SiteReplay implements WarmedCache, Closeable {
             ReplayOptions options,
             ReplayPolicy policy,
             CacheSize size,
+            Agent agent,
             boolean isBySize)
             throws IOException {
+        this.agent = agent;
         this.trace = trace;
         this.options = options;
         this.policy = policy;
@@ -103,17 +112,45 @@ final class SiteReplay implements WarmedCache, Closeable {
     /** Replays a trace and returns the result. */
     static ReplayRow run(Trace trace, ReplayOptions options, ReplayPolicy policy, CacheSize size)
             throws IOException {
+        boolean needsAgent = policy == ReplayPolicy.PPO || warms(options, policy);
         ReplayRow row;
-        try (SiteReplay replay = new SiteReplay(trace, options, policy, size, false)) {
+        try (OnnxAgent models = needsAgent ? load(options.model()) : null;
+                SiteReplay replay =
+                        new SiteReplay(
+                                trace,
+                                options,
+                                policy,
+                                size,
+                                models == null ? new RateAgent() : models,
+                                false)) {
             row = replay.run();
         }
         if (policy != ReplayPolicy.BELADY || !trace.sized()) {
             return row;
         }
-        try (SiteReplay replay = new SiteReplay(trace, options, policy, size, true)) {
+        try (SiteReplay replay =
+                new SiteReplay(trace, options, policy, size, new RateAgent(), true)) {
             ReplayRow bySize = replay.run();
             return bySize.saved() > row.saved() ? bySize : row;
         }
+    }
+
+    private static @Nullable OnnxAgent load(String model) throws IOException {
+        if (model.equals(ReplayOptions.RATE)) {
+            return null;
+        }
+        try {
+            return model.equals(ReplayOptions.SHIPPED)
+                    ? OnnxAgent.shipped()
+                    : OnnxAgent.load(ModelFile.read(Path.of(model)));
+        } catch (ModelException e) {
+            throw new IOException(e.getMessage() + "; --model rate needs no model", e);
+        }
+    }
+
+    /** Belady's rules know the requests by their positions, so they cannot take others. */
+    private static boolean warms(ReplayOptions options, ReplayPolicy policy) {
+        return options.lifetime().budget() > 0 && policy != ReplayPolicy.BELADY;
     }
 
     private Simulation simulation() throws IOException {
@@ -122,6 +159,11 @@ final class SiteReplay implements WarmedCache, Closeable {
         return switch (policy) {
             case LRU, S3FIFO, GDSF, LEARNED, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
+            case PPO -> {
+                LearningPolicy learned = (LearningPolicy) PolicyKind.LEARNED.create(config);
+                advisor = new EvictionAdvisor(learned.corrections());
+                yield cache(learned);
+            }
             case RATE -> cache(new RatePolicy(config, () -> now));
             case CAFFEINE -> new CaffeineSimulation(trace, sampled());
             case BELADY -> new BeladySimulation(trace, sampled());
@@ -149,15 +191,15 @@ final class SiteReplay implements WarmedCache, Closeable {
 
     private ReplayRow run() {
         long start = System.nanoTime();
-        boolean warms = options.lifetime().budget() > 0 && policy != ReplayPolicy.BELADY;
         boolean hasReferrers =
                 IntStream.range(0, trace.requests())
                         .anyMatch(i -> trace.referrer(i) != Trace.NO_KEY);
         for (int i = 0; i < trace.requests(); i++) {
             int key = trace.key(i);
             double time = Math.max(now, (double) trace.second(i));
+
             Miss miss;
-            if (warms) {
+            if (warms(options, policy)) {
                 miss =
                         serveWarmed(
                                 key,
@@ -166,6 +208,12 @@ final class SiteReplay implements WarmedCache, Closeable {
             } else {
                 now = time;
                 miss = serve(key);
+                if (advisor != null) {
+                    histories.of(trace.keyHash(key)).request(now, client(i), trace.isCrawler(i));
+                }
+            }
+            if (advisor != null) {
+                advisor.advise(histories, agent, now);
             }
             if (miss != null) {
                 misses.merge(miss, 1L, Long::sum);

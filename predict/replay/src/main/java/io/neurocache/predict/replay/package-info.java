@@ -5,8 +5,8 @@
  * ReplayOptions options =
  *         new ReplayOptions(
  *                 List.of(Path.of("access.log.gz")), Optional.empty(), List.of(),
- *                 ReplayPolicy.parse("learned,lru"), Goal.HITS, Lifetime.FOREVER,
- *                 Prices.DEFAULT, 1, ReplayOutput.TABLE, Optional.empty());
+ *                 ReplayPolicy.parse("ppo,lru"), Goal.HITS, Lifetime.FOREVER,
+ *                 "shipped", Prices.DEFAULT, 1, ReplayOutput.TABLE, Optional.empty());
  * int exitCode = Replay.run(options, System.out, System.err, _ -> {});
  * }</pre>
  */

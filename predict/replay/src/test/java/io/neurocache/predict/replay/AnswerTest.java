@@ -46,6 +46,7 @@ class AnswerTest {
                         ReplayPolicy.parse("lru,gdsf"),
                         goal,
                         Lifetime.FOREVER,
+                        ReplayOptions.RATE,
                         Prices.parse(prices),
                         1,
                         ReplayOutput.TABLE,

@@ -2,6 +2,7 @@ package io.neurocache.predict.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -138,6 +139,28 @@ class ReplayMainTest {
         long warm = Long.parseLong(lines.get(3).split(",", -1)[13]);
         assertTrue(warm > cold && warm <= 1.25 * cold, warm + " origin requests for " + cold);
         assertTrue(misses(3, 3_000).get(1) < .8 * misses(1, 3_000).get(1), lines::toString);
+    }
+
+    @Test
+    void theAgentChangesWhatIsEvicted() throws IOException {
+        StringBuilder csv = new StringBuilder("key\n");
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 1_000; i++) {
+            csv.append(random.nextInt(1 + random.nextInt(200))).append('\n');
+        }
+        Files.writeString(trace, csv);
+        assertEquals(
+                0,
+                run(trace.toString(), "--sizes=20", "--policies=ppo,learned", "-o=csv"),
+                err::toString);
+        assertNotEquals(misses(1, 1_000), misses(2, 1_000));
+    }
+
+    @Test
+    void reportsAnInvalidModel() {
+        assertEquals(1, run(trace.toString(), "--model", trace.toString()));
+        assertTrue(
+                err.toString(UTF_8).contains("replay: invalid model file: "), err.toString(UTF_8));
     }
 
     @Test

@@ -168,6 +168,7 @@ class ReplayTest {
                 ReplayPolicy.parse(policies),
                 Goal.HITS,
                 Lifetime.FOREVER,
+                ReplayOptions.RATE,
                 Prices.DEFAULT,
                 1,
                 output,
