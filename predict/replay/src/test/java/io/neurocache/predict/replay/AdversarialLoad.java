@@ -17,18 +17,23 @@ final class AdversarialLoad {
 
     private AdversarialLoad() {}
 
+    /** The requests of an attack, and the hit ratios of the attacked policy and of S3-FIFO. */
+    record Attack(Trace trace, double attacked, double reference) {}
+
     /**
-     * Returns the trace.
+     * Attacks a policy.
      *
      * @param pause number of requests before each attack of the same length; 0 for a single attack
      */
-    static Trace against(PolicyKind kind, int capacity, int requests, int pause) {
+    static Attack against(PolicyKind kind, int capacity, int requests, int pause) {
         int keys = KEYS_PER_OBJECT * capacity;
         SplittableRandom random = new SplittableRandom(1);
         Trace universe = universe(keys);
         PolicySimulation victim = simulation(universe, kind, capacity);
         PolicySimulation reference = simulation(universe, PolicyKind.S3FIFO, capacity);
         TraceBuilder made = new TraceBuilder("sabotage");
+        double hits = 0;
+        double referenceHits = 0;
         for (int i = 0; i < requests; i++) {
             int key = (int) (keys * Math.pow(random.nextDouble(), 2));
             boolean attacks = pause == 0 || i / pause % 2 == 1;
@@ -42,10 +47,10 @@ final class AdversarialLoad {
                 }
             }
             made.add(Trace.NO_TIME, "", universe.keyName(key), TraceBuilder.NO_SIZE);
-            victim.request(key);
-            reference.request(key);
+            hits += victim.request(key) ? 1 : 0;
+            referenceHits += reference.request(key) ? 1 : 0;
         }
-        return made.build();
+        return new Attack(made.build(), hits / requests, referenceHits / requests);
     }
 
     static PolicySimulation simulation(Trace trace, PolicyKind kind, long capacity) {

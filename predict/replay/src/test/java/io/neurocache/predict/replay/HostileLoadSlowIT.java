@@ -16,8 +16,8 @@ class HostileLoadSlowIT {
     @ParameterizedTest
     @EnumSource
     void noSyntheticLoadLeavesItBehindS3Fifo(SyntheticLoad load) {
-        // Long compared with the time any policy needs to adapt to a phase.
-        Trace trace = load.trace(150_000, 7);
+        // Has every phase of every load. A longer trace would hide the cost of adapting.
+        Trace trace = load.trace(60_000, 7);
         for (long room : new long[] {100, 300}) {
             long capacity = trace.sized() ? room * 5_000 : room;
             double learned = hitRatio(trace, PolicyKind.LEARNED, capacity);
@@ -30,15 +30,16 @@ class HostileLoadSlowIT {
 
     @Test
     void anAttackOnTheModelCostsTheGuardedPolicyLittle() {
-        Trace trace = AdversarialLoad.against(PolicyKind.UNGUARDED, 100, 120_000, 0);
-        double reference = hitRatio(trace, PolicyKind.S3FIFO, 100);
-        double ruined = hitRatio(trace, PolicyKind.UNGUARDED, 100);
-        double guarded = hitRatio(trace, PolicyKind.LEARNED, 100);
+        AdversarialLoad.Attack attack =
+                AdversarialLoad.against(PolicyKind.UNGUARDED, 100, 120_000, 0);
+        double reference = attack.reference();
+        double ruined = attack.attacked();
+        double guarded = hitRatio(attack.trace(), PolicyKind.LEARNED, 100);
         assertTrue(ruined < reference / 2, "the attack has little effect: " + ruined);
         assertTrue(guarded >= reference - MAX_LOSS, guarded + ", S3-FIFO " + reference);
     }
 
-    static double hitRatio(Trace trace, PolicyKind kind, long capacity) {
+    private static double hitRatio(Trace trace, PolicyKind kind, long capacity) {
         Simulation simulation = AdversarialLoad.simulation(trace, kind, capacity);
         int hits = 0;
         for (int i = 0; i < trace.requests(); i++) {

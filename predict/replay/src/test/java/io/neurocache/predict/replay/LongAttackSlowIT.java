@@ -3,7 +3,6 @@ package io.neurocache.predict.replay;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.eviction.PolicyKind;
-import io.neurocache.predict.trace.Trace;
 import org.junit.jupiter.api.Test;
 
 /** A long attack that reacts to the guarded policy costs it no more than a short one. */
@@ -11,9 +10,10 @@ class LongAttackSlowIT {
     @Test
     void anAttackThatFollowsTheGuardCostsLittleInTheLongRun() {
         for (int pause : new int[] {0, 20_000}) {
-            Trace trace = AdversarialLoad.against(PolicyKind.LEARNED, 50, 600_000, pause);
-            double reference = HostileLoadSlowIT.hitRatio(trace, PolicyKind.S3FIFO, 50);
-            double guarded = HostileLoadSlowIT.hitRatio(trace, PolicyKind.LEARNED, 50);
+            AdversarialLoad.Attack attack =
+                    AdversarialLoad.against(PolicyKind.LEARNED, 50, 600_000, pause);
+            double reference = attack.reference();
+            double guarded = attack.attacked();
             assertTrue(
                     guarded >= reference - HostileLoadSlowIT.MAX_LOSS,
                     guarded + ", S3-FIFO " + reference);
