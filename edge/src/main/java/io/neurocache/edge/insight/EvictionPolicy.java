@@ -20,13 +20,12 @@ public interface EvictionPolicy {
      * Returns whether to admit an object that was fetched, given what would be evicted for it.
      * Called once per fetch, before {@link #added}.
      *
-     * @param key in the slab; must not be retained or modified
      * @param keyHash of its key
      * @param bytes of its body
      * @param fetchNanos how long the fetch took, which is what a hit saves
      * @param cost of fetches from its origins, which a hit saves, too
      */
-    boolean admit(byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost);
+    boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost);
 
     /**
      * Records that an object entered the cache.

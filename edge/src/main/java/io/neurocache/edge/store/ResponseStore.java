@@ -165,7 +165,7 @@ public final class ResponseStore implements AutoCloseable {
      * @param cost of fetches from its origins
      */
     public boolean admits(byte[] key, long bytes, long fetchNanos, OriginCost cost) {
-        boolean isAdmitted = evictor.policy.admit(key, slab.keyHash(key), bytes, fetchNanos, cost);
+        boolean isAdmitted = evictor.policy.admit(slab.keyHash(key), bytes, fetchNanos, cost);
         if (isAdmitted) {
             evictor.makeRoom(slab, bytes);
         }

@@ -42,8 +42,7 @@ class AdmissionTest {
         }
 
         @Override
-        public boolean admit(
-                byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+        public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
             return seen.put(keyHash, bytes) != null;
         }
 

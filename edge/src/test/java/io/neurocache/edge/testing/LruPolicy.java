@@ -46,7 +46,7 @@ public final class LruPolicy implements EvictionPolicy {
     }
 
     @Override
-    public boolean admit(byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+    public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
         return true;
     }
 

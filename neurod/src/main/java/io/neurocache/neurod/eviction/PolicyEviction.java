@@ -64,7 +64,7 @@ public final class PolicyEviction implements EvictionPolicy {
     }
 
     @Override
-    public boolean admit(byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+    public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
         lock.lock();
         try {
             readBuffer.drain(hitConsumer);

@@ -628,8 +628,7 @@ class ExplainTest {
         LruPolicy lru = new LruPolicy(words);
         return new EvictionPolicy() {
             @Override
-            public boolean admit(
-                    byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+            public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
                 return isAdmitted;
             }
 

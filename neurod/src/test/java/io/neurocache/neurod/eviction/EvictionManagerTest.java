@@ -1,6 +1,5 @@
 package io.neurocache.neurod.eviction;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -41,7 +40,7 @@ class EvictionManagerTest {
 
     private static void load(EvictionPolicy policy, int requests) {
         for (int i = 0; i < requests; i++) {
-            policy.admit(new byte[0], hash(i % 50), 100, 1, OriginCost.NONE);
+            policy.admit(hash(i % 50), 100, 1, OriginCost.NONE);
         }
     }
 
@@ -130,12 +129,11 @@ class EvictionManagerTest {
         for (int i = 0; i < 40_000; i++) {
             int key = 1 + random.nextInt(200);
             boolean isOdd = key % 2 == 1;
-            String name = "https://" + (isOdd ? "odd" : "even") + ".example.com/" + key;
             long fetchNanos = isOdd ? 200_000_000 : 2_000_000;
             OriginCost cost = isOdd ? odd : even;
             if (cached.get(key)) {
                 policy.hit(key);
-            } else if (policy.admit(name.getBytes(US_ASCII), hash(key), 100, fetchNanos, cost)) {
+            } else if (policy.admit(hash(key), 100, fetchNanos, cost)) {
                 while (cached.cardinality() >= 100) {
                     int victim = policy.victim();
                     cached.clear(victim);

@@ -99,7 +99,7 @@ final class FullCache {
     private void replaceSome() {
         for (int i = 0; i < objects / 10; i++) {
             long hash = random.nextLong();
-            if (policy.admit(new byte[0], hash, OBJECT_BYTES, 1, OriginCost.NONE)) {
+            if (policy.admit(hash, OBJECT_BYTES, 1, OriginCost.NONE)) {
                 int id = policy.victim();
                 policy.removed(id);
                 policy.added(id, hash, OBJECT_BYTES);

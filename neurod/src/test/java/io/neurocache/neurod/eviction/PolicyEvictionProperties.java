@@ -79,7 +79,7 @@ class PolicyEvictionProperties {
         Map<Integer, Long> cached = new HashMap<>();
         long largest = 0;
         for (int i = 1; i <= 1_000; i++) {
-            if (!eviction.admit(new byte[0], i * 0x9E3779B97F4A7C15L, 30, 1, OriginCost.NONE)) {
+            if (!eviction.admit(i * 0x9E3779B97F4A7C15L, 30, 1, OriginCost.NONE)) {
                 continue;
             }
             for (int victim = eviction.surplus(30);

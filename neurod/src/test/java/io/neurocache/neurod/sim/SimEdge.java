@@ -333,8 +333,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
 
         @Override
-        public boolean admit(
-                byte[] key, long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+        public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
             return true;
         }
 
