@@ -1,31 +1,20 @@
 package io.neurocache.predict.eviction;
 
-/** The eviction policies, with their names on the command line. */
+/** The eviction policies. */
 public enum PolicyKind {
     /** Least recently used. */
-    LRU("lru"),
+    LRU,
     /** S3-FIFO. */
-    S3FIFO("s3fifo"),
+    S3FIFO,
     /** Greedy dual, size and frequency. */
-    GDSF("gdsf"),
+    GDSF,
     /**
      * Evicts the object with the lowest learned value. A {@link Guard} lets S3-FIFO or LRU choose
      * instead while that gives far more hits.
      */
-    LEARNED("learned"),
+    LEARNED,
     /** The learned policy without its guard, for comparison. */
-    UNGUARDED("unguarded");
-
-    private final String label;
-
-    PolicyKind(String label) {
-        this.label = label;
-    }
-
-    /** Returns the name used on the command line. */
-    public String label() {
-        return label;
-    }
+    UNGUARDED;
 
     /** Creates a policy for an empty cache. */
     public Policy create(PolicyConfig config) {

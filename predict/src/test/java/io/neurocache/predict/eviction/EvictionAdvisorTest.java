@@ -9,7 +9,6 @@ import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ class EvictionAdvisorTest {
 
     /** Values objects by their keys. */
     private static final class FakeAgent implements Agent {
-        final Map<History, Integer> keys = new IdentityHashMap<>();
+        final IdentityHashMap<History, Integer> keys = new IdentityHashMap<>();
         final IntToDoubleFunction worthOfKey;
         int judged;
 

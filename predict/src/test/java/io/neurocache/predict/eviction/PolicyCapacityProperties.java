@@ -52,7 +52,7 @@ class PolicyCapacityProperties {
             made.step();
             resized.step();
         }
-        assertEquals(made.log, resized.log, kind.label());
+        assertEquals(made.log, resized.log, kind.name());
     }
 
     @Property(tries = 40)
@@ -64,7 +64,7 @@ class PolicyCapacityProperties {
             resized.step();
             reference.step();
         }
-        assertEquals(reference.log, resized.log, kind.label());
+        assertEquals(reference.log, resized.log, kind.name());
     }
 
     @ParameterizedTest

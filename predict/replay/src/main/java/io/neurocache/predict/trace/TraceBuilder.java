@@ -111,10 +111,6 @@ public final class TraceBuilder {
      *
      * @param referrer the key of the page that caused it; ignored unless it was requested before
      */
-    public void describe(boolean isCrawler, String referrer) {
-        describe(isCrawler, referrer.getBytes(StandardCharsets.UTF_8));
-    }
-
     void describe(boolean isCrawler, byte[] referrer) {
         if (isLastKept) {
             source[requests - 1] = keys.find(referrer) << 1 | (isCrawler ? 1 : 0);

@@ -30,12 +30,12 @@ class LearnedPolicyRegretTest {
         for (PolicyKind kind : HEURISTICS) {
             long[] hits = hits(trace, kind);
             long behind = sum(hits) - sum(learned);
-            assertTrue(behind <= REQUESTS / 100, kind.label() + " is ahead by " + behind);
+            assertTrue(behind <= REQUESTS / 100, kind + " is ahead by " + behind);
             for (int window = 0; window < hits.length; window++) {
                 long lost = hits[window] - learned[window];
                 assertTrue(
                         lost <= WINDOW / 10,
-                        kind.label() + " is ahead by " + lost + " in window " + window);
+                        kind + " is ahead by " + lost + " in window " + window);
             }
         }
     }
