@@ -17,15 +17,15 @@ import java.util.List;
  * All prices run in one pass: a set of them is a bit mask, and they share the agent's estimates.
  */
 final class Frontier {
-    /** Price 0 is infinite. The others fall from 20 by a quarter in the logarithm. */
+    /** The first price is infinite, so it refreshes nothing. The others fall from 20. */
     private static final int PRICES = 48;
 
     private static final double[] PRICE = prices();
 
-    /** A price is dropped once it has caused this many times the fetches of price 0. */
+    /** A price is dropped once it has caused this many times the fetches of the first. */
     private static final double MAX_FETCH_RATIO = 3;
 
-    /** More than any price could save, for logs that are too short for a ratio. */
+    /** Allowed beyond that, because the ratio means little at first. */
     private static final int SPARE_FETCHES = 1_000;
 
     private final Agent agent;

@@ -22,6 +22,9 @@ final class Visits {
     /** The number of earlier visits to the same object. */
     private final int[] earlier;
 
+    /** The number after that of the last visit to the same object. */
+    private final int[] ends;
+
     private final double[] requestTimes;
     private final float[] loads;
 
@@ -66,6 +69,11 @@ final class Visits {
         facts = Arrays.stream(order).mapToLong(request -> factsByRequest[request]).toArray();
         times = Arrays.stream(order).mapToDouble(request -> requestTimes[request]).toArray();
         earlier = Arrays.stream(order).map(request -> earlierByRequest[request]).toArray();
+        ends = new int[order.length];
+        for (int visit = order.length - 1; visit >= 0; visit--) {
+            boolean isLast = visit + 1 == order.length || earlier[visit + 1] == 0;
+            ends[visit] = isLast ? visit + 1 : ends[visit + 1];
+        }
     }
 
     int size() {
@@ -97,7 +105,7 @@ final class Visits {
 
     /** Returns whether the log has no later visit to the same object. */
     boolean isLast(int visit) {
-        return visit + 1 == size() || earlier[visit + 1] == 0;
+        return visit + 1 == ends[visit];
     }
 
     /** Returns the time of the next visit to the same object, or infinity. */
@@ -107,11 +115,8 @@ final class Visits {
 
     /** Returns the object's last visit before a time, which must be after the given visit. */
     int lastBefore(int visit, double time) {
-        int last = visit;
-        while (nextTime(last) < time) {
-            last++;
-        }
-        return last;
+        int found = Arrays.binarySearch(times, visit, ends[visit], time);
+        return (found >= 0 ? found : -found - 1) - 1;
     }
 
     /** Returns the time of the last request. */
