@@ -33,6 +33,9 @@ final class Frontier {
     private final long[] misses = new long[PRICES];
     private final long[] fetches = new long[PRICES];
 
+    /** By price, the misses without refreshes until that price was dropped. */
+    private final long[] baseline = new long[PRICES];
+
     /** By key, the prices at which the object is fresh. */
     private final long[] fresh;
 
@@ -64,6 +67,7 @@ final class Frontier {
             history.setLifetime(lifetime);
             long stale = activePrices & ~fresh[key];
             count(misses, stale);
+            count(baseline, (stale & 1) == 0 ? 0 : activePrices);
             fetch(new Timer(now + lifetime, key, history, stale));
         }
     }
@@ -121,20 +125,28 @@ final class Frontier {
      * @param budget the extra origin requests, as a share of those without refreshes; at most 1
      */
     double removed(double budget) {
-        double allowed = fetches[0] * (1 + budget);
+        if (misses() == 0) {
+            return 0;
+        }
         int price = 0;
-        while (isActive(price + 1) && fetches[price + 1] <= allowed) {
+        while (price + 1 < PRICES && ratio(fetches, price + 1) <= 1 + budget) {
             price++;
         }
-        double left = misses[price];
-        if (isActive(price + 1)) {
-            double share = (allowed - fetches[price]) / (fetches[price + 1] - fetches[price]);
-            left += share * (misses[price + 1] - misses[price]);
+        double left = ratio(misses, price);
+        if (price + 1 < PRICES) {
+            double spent = ratio(fetches, price);
+            double share = (1 + budget - spent) / (ratio(fetches, price + 1) - spent);
+            left += share * (ratio(misses, price + 1) - left);
         }
-        return misses[0] == 0 ? 0 : 1 - left / misses[0];
+        return 1 - left;
     }
 
-    private boolean isActive(int price) {
-        return (activePrices >>> price & 1) != 0;
+    /** Returns the number of misses without refreshes. */
+    long misses() {
+        return misses[0];
+    }
+
+    private double ratio(long[] counters, int price) {
+        return (double) counters[price] / Math.max(1, baseline[price]);
     }
 }

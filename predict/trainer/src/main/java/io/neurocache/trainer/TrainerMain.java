@@ -36,9 +36,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "",
             "Trains GPT-2 and the PPO agent on a site's access logs, in any format of neurod"
-                + " replay.",
+                    + " replay.",
             "Writes them only if, on the newest fifth of the logs, their refreshes remove more"
-                + " misses",
+                    + " misses",
             "than those of the shipped models and of the rule \"rate\".",
             "",
             "Example:",
@@ -58,6 +58,9 @@ public final class TrainerMain {
 
     /** Seeds differ by about this share of the misses. */
     private static final double MIN_GAIN = .002;
+
+    /** On a short log, a gain of fewer misses is chance. */
+    private static final int MIN_GAINED_MISSES = 25;
 
     private static final int MAX_STEPS = 1_000_000;
 
@@ -223,25 +226,30 @@ public final class TrainerMain {
         out.printf(
                 Locale.ROOT, "Misses removed by refreshing, with a lifetime of %d s:%n", lifetime);
         out.printf("  %-28s %6s %6s %6s%n", "extra origin requests", "10%", "25%", "100%");
-        double toBeat = report("rate", new RateAgent(), holdouts);
+        List<Frontier> byRate = report("rate", new RateAgent(), holdouts);
+        double toBeat = mean(byRate, DEFAULT_BUDGET);
         if (!isFromScratch) {
-            toBeat = Math.max(toBeat, report("shipped GPT-2 and PPO", start, holdouts));
+            List<Frontier> shipped = report("shipped GPT-2 and PPO", start, holdouts);
+            toBeat = Math.max(toBeat, mean(shipped, DEFAULT_BUDGET));
         }
         // An actor whose output is 0 leaves the first estimate as it is.
         float[] noActor = new float[Weights.size(Weights.ACTOR)];
         report("trained GPT-2, a threshold", Weights.of(trained.gpt(), noActor), holdouts);
-        return report("trained GPT-2 and PPO", trained, holdouts) >= toBeat + MIN_GAIN;
+        double gain =
+                mean(report("trained GPT-2 and PPO", trained, holdouts), DEFAULT_BUDGET) - toBeat;
+        long misses = byRate.stream().mapToLong(Frontier::misses).sum();
+        return gain >= MIN_GAIN && gain * misses >= MIN_GAINED_MISSES;
     }
 
-    private double report(String name, Weights weights, List<Holdout> holdouts)
+    private List<Frontier> report(String name, Weights weights, List<Holdout> holdouts)
             throws ModelException {
         try (OnnxAgent agent = OnnxAgent.load(new ModelFile("", weights.all()))) {
             return report(name, agent, holdouts);
         }
     }
 
-    /** Prints the means over the logs, and returns that for the default budget. */
-    private double report(String name, Agent agent, List<Holdout> holdouts) {
+    /** Replays each log, and prints the means. */
+    private List<Frontier> report(String name, Agent agent, List<Holdout> holdouts) {
         progress.accept("replaying with " + name);
         List<Frontier> frontiers =
                 holdouts.stream()
@@ -249,15 +257,15 @@ public final class TrainerMain {
                                 new Frontier(agent, holdout.log(), holdout.from(), lifetime))
                         .toList();
         progress.accept("");
-        double removed = mean(frontiers, DEFAULT_BUDGET);
+
         out.printf(
                 Locale.ROOT,
                 "  %-28s %6.3f %6.3f %6.3f%n",
                 name,
                 mean(frontiers, .1),
-                removed,
+                mean(frontiers, DEFAULT_BUDGET),
                 mean(frontiers, 1));
-        return removed;
+        return frontiers;
     }
 
     private static double mean(List<Frontier> frontiers, double budget) {

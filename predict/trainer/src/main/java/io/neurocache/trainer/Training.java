@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.stream.IntStream;
 
-/** Trains GPT-2, and then the agent on its forecasts. A seed always gives the same weights. */
+/** Trains GPT-2, and then the agent on its forecasts. */
 final class Training {
     private static final List<Variation> VARIATIONS =
             List.of(

@@ -25,6 +25,18 @@ class FrontierTest {
     }
 
     @Test
+    void aPriceThatSpendsFarTooMuchStillCountsForItsShare() throws IOException {
+        List<Line> lines =
+                IntStream.range(0, 2_000).mapToObj(i -> new Line(3_300L * i, i, 0)).toList();
+
+        Frontier frontier =
+                new Frontier(new RateAgent(), Logs.requests(Logs.csv(lines)), 1_000, 600);
+
+        // Always refreshing takes 4.5 extra fetches per visit, and removes all misses.
+        assertEquals(1 / 4.5, frontier.removed(1), .02);
+    }
+
+    @Test
     void noBudgetRemovesFirstRequests() throws IOException {
         List<Line> lines = IntStream.range(0, 2_000).mapToObj(i -> new Line(i, i, i)).toList();
 

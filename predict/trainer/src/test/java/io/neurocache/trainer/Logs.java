@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 
 /** Synthetic logs as CSV. */
 final class Logs {
-    static final int POLL_SECONDS = 2_400;
+    static final int PERIOD_SECONDS = 7_200;
+    static final int FOLLOW_UP_SECONDS = 900;
 
     private static final long START = 1_700_000_000;
 
@@ -20,13 +21,14 @@ final class Logs {
 
     record Line(long second, int client, int key) {}
 
-    /** Each of 60 feeds is polled by its own client every 40 minutes, for two days. */
-    static String polled() {
+    /** Each of 60 keys gets a visit every two hours, and another a quarter of an hour later. */
+    static String pairs() {
         SplittableRandom random = new SplittableRandom(1);
         List<Line> lines = new ArrayList<>();
         for (int key = 0; key < 60; key++) {
-            for (int at = random.nextInt(POLL_SECONDS); at < 2 * 86_400; at += POLL_SECONDS) {
-                lines.add(new Line(at + random.nextInt(20), key, key));
+            for (int at = random.nextInt(PERIOD_SECONDS); at < 2 * 86_400; at += PERIOD_SECONDS) {
+                lines.add(new Line(at, key, key));
+                lines.add(new Line(at + FOLLOW_UP_SECONDS + random.nextInt(20), key, key));
             }
         }
         return csv(lines);

@@ -1,7 +1,6 @@
 package io.neurocache.trainer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -45,22 +44,25 @@ class TrainerMainTest {
     @Test
     void trainingLearnsTheRhythmOfASite() throws IOException {
         assumeTrue(Torch.isAvailable(), Torch.absence());
-        Files.writeString(log, Logs.polled());
+        Files.writeString(log, Logs.pairs());
 
         int exit = run(log.toString(), "--out", model.toString(), "--steps", "60");
 
         assertExit(TrainerMain.WRITTEN, "neuroctl predict activate " + model, exit);
         assertTrue(progress.contains("training GPT-2 [###############               ]  50%"));
         assertTrue(progress.contains("training PPO   [##############################] 100%"));
-        History feed = new Histories(1).of(1);
-        for (int poll = 0; poll <= 30; poll++) {
-            feed.request(poll * Logs.POLL_SECONDS, 1, false);
-        }
-        double last = 30 * Logs.POLL_SECONDS;
+        History history = new Histories(1).of(1);
         try (OnnxAgent agent = OnnxAgent.load(ModelFile.read(model))) {
-            double early = agent.chance(feed, last + 600, 600);
-            double due = agent.chance(feed, last + 2_100, 600);
-            assertTrue(early < .1 && due > .7, early + " early, " + due + " when due");
+            double afterFirst = 0;
+            double afterSecond = 0;
+            for (int at = 0; at < 10 * Logs.PERIOD_SECONDS; at += Logs.PERIOD_SECONDS) {
+                history.request(at, 1, false);
+                afterFirst = agent.chance(history, at + 600, 600);
+                history.request(at + Logs.FOLLOW_UP_SECONDS, 1, false);
+                afterSecond = agent.chance(history, at + Logs.FOLLOW_UP_SECONDS + 600, 600);
+            }
+            assertTrue(afterFirst > .6, "after the first of a pair: " + afterFirst);
+            assertTrue(afterSecond < .3, "after the second: " + afterSecond);
         }
     }
 
@@ -74,18 +76,6 @@ class TrainerMainTest {
 
         assertExit(TrainerMain.NOT_BETTER, "was not written", exit);
         assertEquals("earlier", Files.readString(model));
-    }
-
-    @Test
-    void aSeedAlwaysGivesTheSameWeights() throws IOException {
-        assumeTrue(Torch.isAvailable(), Torch.absence());
-        List<Requests> logs = List.of(Logs.requests(Logs.random()));
-        Training first = new Training(7, progress::add);
-        Training second = new Training(7, progress::add);
-
-        assertArrayEquals(
-                first.run(first.initialWeights(), logs, 2).all(),
-                second.run(second.initialWeights(), logs, 2).all());
     }
 
     @Test

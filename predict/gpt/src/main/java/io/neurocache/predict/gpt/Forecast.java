@@ -4,8 +4,8 @@ import io.neurocache.predict.forecast.Gaps;
 
 /**
  * When an object's next visit will come, as a hazard for each bin of the gap. It stays valid until
- * that visit: the time without one only rules out the first bins. Times are seconds on the history's
- * clock, and {@code idle} is the time since the last visit. Immutable.
+ * that visit: the time without one only rules out the first bins. Times are seconds on the
+ * history's clock, and {@code idle} is the time since the last visit. Immutable.
  */
 public final class Forecast {
     /** The highest logarithm of a hazard. Beyond it, a visit in that bin is certain anyway. */
