@@ -1,8 +1,10 @@
 package io.neurocache.neurod;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -19,6 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /** Limits for the whole project. */
 class ArchitectureTest {
+    private static final JavaClasses PRODUCT =
+            new ClassFileImporter()
+                    .withImportOption(location -> !location.contains("test"))
+                    .importPackages("io.neurocache");
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "dist", "test");
     private static final int MAX_LINES = 800;
@@ -64,13 +70,12 @@ class ArchitectureTest {
     void noConstructorTakesMoreThanSixArguments() {
         Set<String> tooMany = new TreeSet<>();
         for (JavaClass type :
-                new ClassFileImporter()
-                        .withImportOption(location -> !location.contains("test"))
-                        .importPackages(
-                                "io.neurocache.edge",
-                                "io.neurocache.neurod",
-                                "io.neurocache.predict",
-                                "io.neurocache.slab")) {
+                PRODUCT.that(
+                        resideInAnyPackage(
+                                "io.neurocache.edge..",
+                                "io.neurocache.neurod..",
+                                "io.neurocache.predict..",
+                                "io.neurocache.slab.."))) {
             int max = MAX_ARGUMENTS + (type.isEnum() ? 2 : type.isInnerClass() ? 1 : 0);
             boolean isExempt = type.isRecord() || type.isAnonymousClass() || type.isLocalClass();
             if (!isExempt
@@ -136,10 +141,7 @@ class ArchitectureTest {
 
     private static Map<String, Set<String>> imports() {
         Map<String, Set<String>> imports = new TreeMap<>();
-        for (JavaClass type :
-                new ClassFileImporter()
-                        .withImportOption(location -> !location.contains("test"))
-                        .importPackages("io.neurocache")) {
+        for (JavaClass type : PRODUCT) {
             Set<String> ofPackage =
                     imports.computeIfAbsent(type.getPackageName(), _ -> new TreeSet<>());
             type.getDirectDependenciesFromSelf()
