@@ -555,7 +555,7 @@
   </build>
 
   <profiles>
-    <!-- -Dlint adds the linters, which take most of the time of a compilation. CI always runs them. -->
+    <!-- -Dlint adds the linters and the format check, which take most of the time of a compilation. CI always runs them. -->
     <profile>
       <id>lint</id>
       <activation>
@@ -602,6 +602,9 @@
           <name>!lint</name>
         </property>
       </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -618,7 +621,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dquick skips the formatter and the dashboard's tests, for a first start and for one test after a change. -->
+    <!-- -Dquick skips the dashboard's tests, for a first start and for one test after a change. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -627,7 +630,6 @@
         </property>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
         <skipWebTests>true</skipWebTests>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>

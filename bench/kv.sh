@@ -53,7 +53,7 @@ stop() {
 trap 'stop; [ -n "${WORK:-}" ] || rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
-[ -d "$bench" ] || ./mvnw -B -ntp -q -pl bench -am package -Dmaven.test.skip -Dspotless.check.skip=true
+[ -d "$bench" ] || ./mvnw -B -ntp -q -pl bench -am package -Dmaven.test.skip
 bin/build neurod
 
 port() { echo $((base + $1)); }
