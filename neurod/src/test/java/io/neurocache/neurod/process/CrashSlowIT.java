@@ -94,8 +94,7 @@ class CrashSlowIT {
     }
 
     private static NeurodProcess start(Path data, String... more) throws IOException {
-        List<String> options =
-                new ArrayList<>(List.of(NeurodProcess.ALL_COMPILERS, "--slab-size", "64m"));
+        List<String> options = new ArrayList<>(List.of("--slab-size", "64m"));
         options.addAll(List.of(more));
         return NeurodProcess.start(data, options.toArray(String[]::new));
     }
