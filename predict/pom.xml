@@ -14,9 +14,5 @@
       <groupId>io.neurocache</groupId>
       <artifactId>slab</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
   </dependencies>
 </project>
