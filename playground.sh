@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a demo: builds NeuroCache, starts an origin server and a cluster of three nodes, and sends real
-# requests that show caching, purging and failover. Needs bash, curl, coreutils and a JDK 25.
+# requests that show caching, prediction, purging and failover. Needs bash, curl, coreutils and a JDK 25.
 set -euo pipefail
 
 usage() {
@@ -464,6 +464,7 @@ ${bold}The cluster is still running.${plain} What to try next:
    open $edge/ in a browser: a page that shows how each resource was loaded
    open $edge/ui/: the dashboard, live and back in time
    bin/neuroctl status --endpoints $raft_nodes
+   bin/neuroctl predict status --endpoints $raft_nodes
    curl -i '$edge/slow?ms=1500'        twice: 1.5 s, then immediately
    curl -i $edge/language -H 'Accept-Language: de'
    curl $edge/metrics.json

@@ -46,8 +46,8 @@ public final class Visitors {
     /** Returns the result as text. */
     static String compare(String edge, String origin, Duration time)
             throws IOException, InterruptedException, ExecutionException {
-        Shop warm = new Shop(edge, Site.WARM_SHOP);
-        Shop cold = new Shop(edge, Site.COLD_SHOP);
+        Shop warm = new Shop(edge, Site.WARM_SHOP, "198.51.100.");
+        Shop cold = new Shop(edge, Site.COLD_SHOP, "203.0.113.");
         RequestCounts.All before = originCounts(origin);
         SplittableRandom random = new SplittableRandom(1);
         List<Future<Integer>> warmViews = new ArrayList<>();
@@ -59,7 +59,7 @@ public final class Visitors {
                     at += (long) (random.nextExponential() * 1e9 / VIEWS_PER_SECOND)) {
                 Thread.sleep(Duration.ofNanos(start + at - System.nanoTime()));
                 int product = (int) Math.pow(Site.PRODUCTS + 1, random.nextDouble());
-                String client = "198.51.100." + (1 + random.nextInt(CLIENTS));
+                int client = 1 + random.nextInt(CLIENTS);
                 warmViews.add(threads.submit(() -> warm.view(product, client)));
                 coldViews.add(threads.submit(() -> cold.view(product, client)));
             }
@@ -102,13 +102,17 @@ public final class Visitors {
         return connection;
     }
 
-    /** One shop as visitors see it. */
-    private record Shop(String edge, String prefix) {
+    /**
+ * One shop as visitors see it.
+ *
+ * @param network of its visitors' addresses, so that the edge does not mix up the views of the shops
+ */
+    private record Shop(String edge, String prefix, String network) {
 
         /** Returns the number of responses that the visitor waited for. */
-        int view(int product, String client) throws IOException {
+        int view(int product, int client) throws IOException {
             String page = edge + prefix + product;
-            return get(page, edge + "/", client) + get(page + ".svg", page, client);
+            return get(page, edge + "/", network + client) + get(page + ".svg", page, network + client);
         }
 
         private static int get(String url, String referrer, String client) throws IOException {
