@@ -418,7 +418,7 @@ start_visitors() {
 }
 
 demo_prediction() {
-  step "Prediction: since the start, the same visitors have used two equal shops, whose pages expire after 4 s"
+  step "Prediction: in the meantime, the same visitors have used two equal shops, whose pages expire after 4 s"
   say "     (the agent keeps /shop/warm/ warm; /shop/cold/ has \"prefetch: off\")"
   show_line "Visitors $edge $origin $visitor_seconds"
   if wait "$visitors"; then passed "all requests succeeded"; else failed "all requests succeed" "an error"; fi
@@ -443,9 +443,9 @@ demo_restart() {
 }
 
 demo() {
-  start_visitors
   demo_hits
   demo_ranges
+  start_visitors
   demo_revalidation
   demo_objects
   demo_protocols

@@ -103,16 +103,18 @@ public final class Visitors {
     }
 
     /**
- * One shop as visitors see it.
- *
- * @param network of its visitors' addresses, so that the edge does not mix up the views of the shops
- */
+     * One shop as visitors see it.
+     *
+     * @param network of its visitors' addresses, so that the edge does not mix up the views of the
+     *     shops
+     */
     private record Shop(String edge, String prefix, String network) {
 
         /** Returns the number of responses that the visitor waited for. */
         int view(int product, int client) throws IOException {
             String page = edge + prefix + product;
-            return get(page, edge + "/", network + client) + get(page + ".svg", page, network + client);
+            return get(page, edge + "/", network + client)
+                    + get(page + ".svg", page, network + client);
         }
 
         private static int get(String url, String referrer, String client) throws IOException {
