@@ -28,7 +28,7 @@ import java.security.SecureRandom;
  * <p>Confined to the thread that opens or closes the slab, except for the marks.
  */
 final class Superblock {
-    static final int FORMAT_VERSION = 1;
+    static final int FORMAT_VERSION = 2;
 
     /** "NEUROSLB" read as a little-endian long. */
     static final long MAGIC = 0x424c534f5255454eL;

@@ -131,7 +131,7 @@ class RecoveryTest {
         patch(8, (byte) 9);
         SlabException e = assertThrows(SlabException.class, () -> TestSlab.open(file));
         assertTrue(message(e).contains("version 9"), message(e));
-        assertTrue(message(e).contains("only format 1 is supported"), message(e));
+        assertTrue(message(e).contains("only format 2 is supported"), message(e));
         patch(8, (byte) Superblock.FORMAT_VERSION);
         try (Slab slab = TestSlab.open(file)) {
             assertAllThere(slab);

@@ -3,6 +3,9 @@ package io.neurocache.slab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +15,19 @@ class SizeClassesTest {
 
     /** Smaller objects are limited by the minimum slot size. */
     private static final int SMALLEST_FITTING = 105;
+
+    /** Recovery derives a slot's class from its length, so other classes would misread a file. */
+    @Test
+    void theClassesChangeOnlyWithTheFormatVersion() {
+        List<Integer> sizes = new ArrayList<>();
+        for (long bytes = 8 << 20; bytes <= 1L << 38; bytes *= 2) {
+            SizeClasses classes = Geometry.of(bytes).classes;
+            for (int each = SizeClasses.FIRST_DATA; each < classes.count(); each++) {
+                sizes.add(classes.capacity(each));
+            }
+        }
+        assertEquals(Map.of(2, -126394367), Map.of(Superblock.FORMAT_VERSION, sizes.hashCode()));
+    }
 
     @ParameterizedTest
     @ValueSource(
