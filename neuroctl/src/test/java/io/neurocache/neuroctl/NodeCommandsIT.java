@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.neurocache.base.Sha256;
 import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
@@ -27,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
@@ -466,15 +468,26 @@ class NodeCommandsIT {
     }
 
     @Test
-    void modelsAreStoredInTheClusterUnlessTheyAreHuge() throws IOException {
-        Path file = Files.writeString(folder.resolve("own.model"), "weights");
+    void modelsAreStoredInTheClusterUnlessTheyAreDamagedForeignOrHuge() throws IOException {
+        byte[] model =
+                ByteBuffer.allocate(39)
+                        .put("weights".getBytes(UTF_8))
+                        .put(Sha256.of("weights"))
+                        .array();
+        Path file = Files.write(folder.resolve("own.model"), model);
         assertEquals(0, run("predict", "activate", file.toString()), err::toString);
         KvRequest.Put put = (KvRequest.Put) raft.requests().getLast();
         assertEquals(ByteString.utf8("neurocache/model"), put.key());
-        assertEquals(ByteString.utf8("weights"), put.value());
-        Files.write(file, new byte[(1 << 20) + 1]);
-        assertEquals(1, run("predict", "activate", file.toString()));
-        assertEquals(put, raft.requests().getLast());
+        assertEquals(ByteString.wrap(model), put.value());
+        for (byte[] other :
+                List.of(
+                        Arrays.copyOf(model, 38),
+                        "origins: []".getBytes(UTF_8),
+                        new byte[(1 << 20) + 1])) {
+            Files.write(file, other);
+            assertEquals(1, run("predict", "activate", file.toString()));
+            assertEquals(put, raft.requests().getLast());
+        }
     }
 
     @Test

@@ -34,6 +34,12 @@ public final class PredictActivateCommand implements Action {
                     "the model is larger than " + (Limits.MAX_VALUE_BYTES >> 20) + " MiB",
                     "use a model that neurod train created");
         }
+        // The file replaces the cluster's only copy of the models that are active.
+        if (!Sha256.endsWithOwnHash(model)) {
+            throw CommandException.failed(
+                    file + " is damaged, or not a model; nothing was changed",
+                    "use a model that neurod train created");
+        }
         String name = HexFormat.of().formatHex(Sha256.of(model));
         io.client().put(ModelNames.ACTIVE_KEY, ByteString.wrap(model));
         io.result(

@@ -84,8 +84,7 @@ public record ModelFile(String metadata, float[] weights) {
         require(textBytes >= 0 && weightCount >= 0, "negative length");
         long size = size(textBytes, weightCount);
         require(size == file.length, "it has " + file.length + " bytes, expected " + size);
-        byte[] expected = Arrays.copyOfRange(file, file.length - DIGEST_BYTES, file.length);
-        require(Arrays.equals(digest(file), expected), "wrong checksum");
+        require(Sha256.endsWithOwnHash(file), "wrong checksum");
         float[] weights = new float[weightCount];
         bytes.position(HEADER_BYTES + textBytes).asFloatBuffer().get(weights);
         return new ModelFile(text(bytes.slice(HEADER_BYTES, textBytes)), weights);

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -28,6 +29,17 @@ public final class Sha256 {
     /** Returns the hash of a text in UTF-8. */
     public static byte[] of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns whether some bytes end with the hash of those before it. */
+    public static boolean endsWithOwnHash(byte[] bytes) {
+        MessageDigest digest = newDigest();
+        int end = bytes.length - digest.getDigestLength();
+        if (end < 0) {
+            return false;
+        }
+        digest.update(bytes, 0, end);
+        return Arrays.equals(digest.digest(), Arrays.copyOfRange(bytes, end, bytes.length));
     }
 
     /** Returns an HMAC-SHA256 with a key, which must not be empty. */
