@@ -4,8 +4,8 @@ import io.neurocache.predict.forecast.History.HalfLife;
 import java.util.List;
 
 /**
- * The rule {@code rate}: visits will go on at their recent rate. It is the baseline for the models,
- * and replaces them if they fail. Safe from any thread.
+ * The rule {@code rate}: visits will continue at their recent rate. It is the baseline for the
+ * models, and replaces them if they fail. Safe from any thread.
  */
 public final class RateAgent implements Agent {
     @Override

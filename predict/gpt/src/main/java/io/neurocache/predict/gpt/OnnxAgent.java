@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.predict.forecast.Agent;
 import io.neurocache.predict.forecast.Fact;
 import io.neurocache.predict.forecast.History;
+import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.gpt.Observation.State;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
@@ -28,6 +29,7 @@ public final class OnnxAgent implements Agent, AutoCloseable {
     private static final int MAX_FORECASTS = 1 << 14;
 
     private final Networks networks;
+    private final Agent rule = new RateAgent();
 
     /** In the order of use. Histories are compared by identity. */
     private final LinkedHashMap<History, Known> forecasts = new LinkedHashMap<>(16, .75f, true);
@@ -68,6 +70,10 @@ public final class OnnxAgent implements Agent, AutoCloseable {
         return new OnnxAgent(new Networks(Weights.of(file.weights())));
     }
 
+    /**
+     * Returns the geometric mean of the actor's worth and of the recent rate times the load. On
+     * sites that the models have not seen, that does better than either.
+     */
     @Override
     public float[] refreshWorth(List<Expiry> batch, double now) {
         List<State> states = states(batch.stream().map(Expiry::history).toList(), now);
@@ -76,7 +82,13 @@ public final class OnnxAgent implements Agent, AutoCloseable {
             double lifetime = batch.get(i).lifetime() * batch.get(i).history().speed();
             observations.add(Observation.toRefresh(states.get(i), lifetime));
         }
-        return worth(observations);
+        float[] worth = worth(observations);
+        float[] recent = rule.refreshWorth(batch, now);
+        for (int i = 0; i < worth.length; i++) {
+            double expected = recent[i] * Math.exp(batch.get(i).history().load(now));
+            worth[i] = (float) Math.sqrt(worth[i] * expected);
+        }
+        return worth;
     }
 
     @Override
