@@ -173,8 +173,8 @@ final class Answer {
         if (options.lifetime().budget() > 0) {
             notes.add(
                     format(
-                            "Origins got %,d requests, of which %,d kept objects warm. Compare with"
-                                    + " --prefetch-budget 0.",
+                            "Origins got %,d requests. %,d were prefetches, and each that was used"
+                                    + " replaced a miss; compare with --prefetch-budget 0.",
                             best.originRequests(),
                             best.originRequests()
                                     - Math.round((1 - best.objectHit()) * trace.allRequests())));
@@ -195,7 +195,7 @@ final class Answer {
         }
         if (options.goal() != Goal.MONEY && !Double.isNaN(best.monthlyCost())) {
             notes.add(
-                    "ppo does not consider prices here. If you pay for traffic, try --objective"
+                    "No policy considers prices here. If you pay for traffic, try --objective"
                             + " money.");
         }
         notes.add(
