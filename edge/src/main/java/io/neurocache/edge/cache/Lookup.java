@@ -16,6 +16,7 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.fill.StaleResponse;
@@ -40,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While it waits, it belongs to the event loop of the fill; otherwise to that of the exchange.
  */
-final class Lookup implements WaitingRequest, Exchange.Listener {
+final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<SelectedVariant> {
 
     /** Marks a hit in Cache-Status that no lease covers. */
     private static final String LEASE_LOST = "lease-lost";
@@ -94,6 +96,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     private int attempts;
 
     private @Nullable StaleResponse stale;
+
+    /** What selects the response of its fill, which may not be in the slab yet. */
+    private @Nullable VaryKey filledVary;
+
     private long waitingSinceNanos;
     private Runnable whenGone = () -> {};
     private volatile boolean isGone;
@@ -307,7 +313,16 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     private void selected(StoredHead head, long length) {
         exchange.selected(
                 Refresher.freshMillis(head.freshness(), cache.clock.millis()),
-                Refresher.lifetimeMillis(head, length));
+                Refresher.lifetimeMillis(head, length),
+                this);
+    }
+
+    /** Returns the variant that it has served. Most hits are never asked for it. */
+    @Override
+    public SelectedVariant get() {
+        return filledVary == null
+                ? Refresher.storedVariant(cache, request)
+                : Refresher.variant(cache, request, filledVary);
     }
 
     /** Continues with a stored response that cannot be served as it is. */
@@ -594,6 +609,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener {
     public void serve(FillResult result) {
         finish(() -> {
             cache.recorder.fetched(request, result);
+            filledVary = result.vary();
             respond(
                     result.response(),
                     result.status(),

@@ -34,7 +34,17 @@ public final class Prefetcher {
     private static final String NO_SITE = "localhost";
 
     /** Lets origins and peers distinguish prefetches from clients' requests (Fetch, §2.2). */
-    static final Fields PURPOSE = Fields.of("Sec-Purpose", "prefetch");
+    static final String PURPOSE = "prefetch";
+
+    /** Without User-Agent and Accept, firewalls reject a request and sites send other pages. */
+    static final Fields FIELDS =
+            Fields.of(
+                    "Sec-Purpose",
+                    PURPOSE,
+                    "User-Agent",
+                    "Mozilla/5.0 (compatible; NeuroCache)",
+                    "Accept",
+                    "*/*");
 
     private final Cache cache;
     private final Refresher refresher;
@@ -84,7 +94,7 @@ public final class Prefetcher {
     }
 
     private void fetch(String name, EventLoop loop) {
-        CacheRequest request = request(name, cache.routes.get(), PURPOSE);
+        CacheRequest request = request(name, cache.routes.get(), FIELDS);
         if (request != null
                 && (request.route() == null
                         ? cache.upstreams.hasPeers()

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.fill.StaleResponse;
@@ -14,6 +15,7 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.Freshness;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.StoredHead;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -25,11 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches objects without a visitor. A refresh is an ordinary fill, with all its guards against
  * purges. It goes through the peer that fetches the key for the cluster, so the origin gets one
- * request however many edges refresh an object.
+ * request however many edges refresh an object, if that request succeeds.
  */
 public final class Refresher implements CacheRefresher {
-    /** One wrong guess of a larger body would cost more than many misses. */
-    private static final long MAX_BODY_BYTES = 16 << 20;
 
     /** The fields that a refresh repeats to get a variant. They identify no visitor. */
     private static final Set<String> REPEATED =
@@ -39,7 +39,7 @@ public final class Refresher implements CacheRefresher {
     private static final VaryKey OF_BROWSERS =
             new VaryKey(List.of("accept-encoding"), List.of("br, gzip"));
 
-    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0);
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0);
 
     private final Cache cache;
     private final EventLoopGroup loops;
@@ -75,12 +75,46 @@ public final class Refresher implements CacheRefresher {
 
     /**
      * Returns whether a response needs no refresh yet. It does in the last tenth of its lifetime,
-     * and for short ones in the last second or half.
+     * and for short ones in the last second or half. {@code Warmer.maxLeadSeconds} must stay inside
+     * this window.
      */
     static boolean isYoung(Freshness freshness, long nowMillis) {
         long lifetime = freshness.freshnessLifetimeMillis();
         long lastPart = Math.max(lifetime / 10, Math.min(lifetime / 2, 1_000));
         return freshness.isServable(nowMillis + lastPart);
+    }
+
+    /** Returns the variant in the slab that a request selects. */
+    static SelectedVariant storedVariant(Cache cache, CacheRequest request) {
+        return variant(
+                cache,
+                request,
+                cache.variants.vary(
+                        request.key(), request.routeIdentity(), request.head().fields()));
+    }
+
+    static SelectedVariant variant(Cache cache, CacheRequest request, VaryKey vary) {
+        String text =
+                request.routeIdentity()
+                        + "\n"
+                        + String.join(",", vary.names())
+                        + "\n"
+                        + String.join("\n", vary.values());
+        return new SelectedVariant(
+                cache.store.slab().keyHash(text.getBytes(StandardCharsets.ISO_8859_1)),
+                isRepeatable(vary));
+    }
+
+    private static boolean isRepeatable(VaryKey vary) {
+        for (int i = 0; i < vary.names().size(); i++) {
+            String value = vary.values().get(i);
+            if (!value.equals(VaryKey.ABSENT)
+                    && (value.startsWith(VaryKey.ABSENT)
+                            || !REPEATED.contains(vary.names().get(i)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
@@ -89,8 +123,8 @@ public final class Refresher implements CacheRefresher {
     }
 
     @Override
-    public State state(String key) {
-        CacheRequest request = request(key);
+    public State state(String key, long variant) {
+        CacheRequest request = request(key, variant);
         return request == null
                 ? State.FORBIDDEN
                 : Objects.requireNonNullElse(
@@ -111,20 +145,32 @@ public final class Refresher implements CacheRefresher {
         };
     }
 
-    /** Returns the request for the variant that was stored last; null if none may be sent. */
-    private @Nullable CacheRequest request(String key) {
-        VaryKey stored = cache.variants.vary(key);
-        VaryKey vary = stored.names().isEmpty() ? OF_BROWSERS : stored;
-        Fields.Builder fields = Prefetcher.PURPOSE.toBuilder();
+    /** Returns the request for a variant, or else for the latest; null if none may be sent. */
+    private @Nullable CacheRequest request(String key, long variant) {
+        CacheRequest usual = request(key, OF_BROWSERS);
+        if (usual == null) {
+            return null;
+        }
+        List<VaryKey> stored = cache.variants.varyKeys(key, usual.routeIdentity());
+        VaryKey vary =
+                stored.stream()
+                        .filter(each -> variant(cache, usual, each).id() == variant)
+                        .findFirst()
+                        .orElse(stored.isEmpty() ? VaryKey.ANY : stored.getFirst());
+        return vary.names().isEmpty() ? usual : isRepeatable(vary) ? request(key, vary) : null;
+    }
+
+    private @Nullable CacheRequest request(String key, VaryKey vary) {
+        Fields.Builder fields = Prefetcher.FIELDS.toBuilder();
         for (int i = 0; i < vary.names().size(); i++) {
             String name = vary.names().get(i);
             String value = vary.values().get(i);
-            if (REPEATED.contains(name) && !value.startsWith(VaryKey.ABSENT)) {
+            fields.remove(name);
+            if (!value.equals(VaryKey.ABSENT)) {
                 fields.add(name, value);
-            } else if (!value.equals(VaryKey.ABSENT)) {
-                return null;
             }
         }
+        fields.set("Sec-Purpose", Prefetcher.PURPOSE);
         CacheRequest request = Prefetcher.request(key, cache.routes.get(), fields.build());
         return request != null
                         && request.key().equals(key)
@@ -150,9 +196,9 @@ public final class Refresher implements CacheRefresher {
     }
 
     @Override
-    public void refresh(String key, Consumer<Result> whenDone) {
+    public void refresh(String key, long variant, Consumer<Result> whenDone) {
         execute(loop -> {
-            CacheRequest request = request(key);
+            CacheRequest request = request(key, variant);
             if (request == null) {
                 whenDone.accept(NOTHING);
             } else {
@@ -170,7 +216,7 @@ public final class Refresher implements CacheRefresher {
     private void copy(Iterator<String> keys) {
         if (keys.hasNext()) {
             execute(loop -> {
-                CacheRequest request = request(keys.next());
+                CacheRequest request = request(keys.next(), SelectedVariant.NONE.id());
                 if (request == null) {
                     copy(keys);
                 } else {
@@ -227,6 +273,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     private Result result(CacheRequest request, Outcome source, long startMillis) {
+        SelectedVariant variant = storedVariant(cache, request);
         Result stored =
                 cache.read(
                         acquire(request),
@@ -242,9 +289,13 @@ public final class Refresher implements CacheRefresher {
                                     ? new Result(
                                             source,
                                             freshMillis(head.freshness(), now),
-                                            lifetimeMillis(head, cache.store.bodyLength(handle)))
+                                            variant.isRefreshable()
+                                                    ? lifetimeMillis(
+                                                            head, cache.store.bodyLength(handle))
+                                                    : 0,
+                                            variant.id())
                                     : null;
                         });
-        return stored == null ? new Result(source, 0, 0) : stored;
+        return stored == null ? new Result(source, 0, 0, 0) : stored;
     }
 }

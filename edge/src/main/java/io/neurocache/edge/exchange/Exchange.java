@@ -12,6 +12,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,8 +143,9 @@ public interface Exchange {
      */
     default void describe(Outcome source, String upstream) {}
 
-    /** Reports {@link RequestRecord#freshMillis} and {@link RequestRecord#lifetimeMillis}. */
-    default void selected(long freshMillis, long lifetimeMillis) {}
+    /** Reports {@link RequestRecord#freshMillis} and the two values after it. */
+    default void selected(
+            long freshMillis, long lifetimeMillis, Supplier<SelectedVariant> variant) {}
 
     /** Sets why the cache cannot serve the request in the record. The last call counts. */
     default void missed(MissReason reason) {}

@@ -73,4 +73,9 @@ public interface RequestRecord {
     default long lifetimeMillis() {
         return 0;
     }
+
+    /** Returns the variant that was served. It costs a lookup in the slab. */
+    default SelectedVariant variant() {
+        return SelectedVariant.NONE;
+    }
 }

@@ -579,7 +579,7 @@ final class Fill implements OriginListener {
 
     private void relay(ResponseHead head, long bodyLength, Storability.Reason reason) {
         if (Storability.mayCollapse(request.head())) {
-            shared.uncacheable().add(request.key(), head.status(), shared.clock().nanoTime());
+            markUncacheable(head.status());
         }
         state = State.RELAYING;
         detach();
@@ -600,6 +600,13 @@ final class Fill implements OriginListener {
                     initiator.pass(running, () -> close(Fill::deliverNothing), reason);
             relay = receiver;
             receiver.head(head, bodyLength);
+        }
+    }
+
+    /** Stops requests for the key from collapsing. What a prefetch got says nothing about them. */
+    private void markUncacheable(int status) {
+        if (!request.client().visitor().isPrefetching(request.head())) {
+            shared.uncacheable().add(request.key(), status, shared.clock().nanoTime());
         }
     }
 
@@ -625,8 +632,7 @@ final class Fill implements OriginListener {
             case AWAITING_HEAD -> {
                 if (failure.kind().mayDependOnRequest()) {
                     // As after an error response: the others do not wait for such a request again.
-                    shared.uncacheable()
-                            .add(request.key(), failure.kind().status(), shared.clock().nanoTime());
+                    markUncacheable(failure.kind().status());
                 }
                 close(() -> delivery.fail(failure));
             }

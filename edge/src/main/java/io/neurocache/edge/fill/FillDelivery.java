@@ -74,7 +74,8 @@ final class FillDelivery {
                         status,
                         source.isPeerCache() ? Outcome.PEER : Outcome.MISS,
                         source,
-                        startNanos));
+                        startNanos,
+                        response.placement().vary()));
     }
 
     /** Serves a stored response that the origin has confirmed, each with its own reference. */

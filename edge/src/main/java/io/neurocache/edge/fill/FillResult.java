@@ -2,7 +2,9 @@ package io.neurocache.edge.fill;
 
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.SelectedResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response for a request that waited for a fill.
@@ -12,10 +14,12 @@ import io.neurocache.edge.store.SelectedResponse;
  * @param outcome how the request counts
  * @param source where the upstream's response came from
  * @param startNanos when the fill started, by the monotonic clock
+ * @param vary what selects the response; null if it was stored before
  */
 public record FillResult(
         SelectedResponse response,
         CacheStatus status,
         Outcome outcome,
         ResponseSource source,
-        long startNanos) {}
+        long startNanos,
+        @Nullable VaryKey vary) {}

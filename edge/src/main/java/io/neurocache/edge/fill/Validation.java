@@ -222,7 +222,7 @@ final class Validation implements AutoCloseable {
             CacheStatus status =
                     new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, sharing, "");
 
-            return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos);
+            return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos, null);
         }
 
         @Override

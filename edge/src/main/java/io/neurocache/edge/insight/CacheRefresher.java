@@ -1,6 +1,7 @@
 package io.neurocache.edge.insight;
 
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.exchange.SelectedVariant;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -9,6 +10,9 @@ import java.util.function.Consumer;
  * Safe from any thread; no method blocks.
  */
 public interface CacheRefresher {
+    /** Larger bodies are not refreshed: one wrong guess would cost more than many misses. */
+    long MAX_BODY_BYTES = 16 << 20;
+
     /** The state of an object. */
     enum State {
         /** A request for it would not wait. */
@@ -30,21 +34,29 @@ public interface CacheRefresher {
      *     if a peer's cache served it, and {@link Outcome#HIT} if it sent no request
      * @param freshMillis for how long requests will not wait
      * @param lifetimeMillis the same for a new response; 0 if the refresh has failed
+     * @param variant the {@linkplain SelectedVariant#id variant} that it got
      */
-    record Result(Outcome source, long freshMillis, long lifetimeMillis) {}
+    record Result(Outcome source, long freshMillis, long lifetimeMillis, long variant) {}
 
     /** Returns the hash that the slab has for a key. */
     long keyHash(String key);
 
-    State state(String key);
+    /**
+     * Returns the state of an object.
+     *
+     * @param variant a {@link SelectedVariant#id}; the latest variant is used if that one is not
+     *     stored
+     */
+    State state(String key, long variant);
 
     /**
      * Validates or fetches an object, unless it stays fresh for a while or must not be refreshed.
      * The caller limits how many refreshes run.
      *
+     * @param variant as for {@link #state}
      * @param whenDone called once on an event loop, unless the edge has been closed
      */
-    void refresh(String key, Consumer<Result> whenDone);
+    void refresh(String key, long variant, Consumer<Result> whenDone);
 
     /** Copies objects from the caches of peers, one after the other. Asks no origin. */
     void copyFromPeers(List<String> keys);

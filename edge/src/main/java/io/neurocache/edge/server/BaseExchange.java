@@ -11,6 +11,7 @@ import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
+import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
@@ -20,6 +21,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.server.codec.FieldBlockReader;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +93,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private String key = "";
     private long freshMillis;
     private long lifetimeMillis;
+    private Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
     private @Nullable Listener listener;
     private long heldBytes;
     private boolean isDisposed;
@@ -335,7 +338,8 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
-    public final void selected(long fresh, long lifetime) {
+    public final void selected(long fresh, long lifetime, Supplier<SelectedVariant> served) {
+        variant = served;
         freshMillis = fresh;
         lifetimeMillis = lifetime;
     }
@@ -458,6 +462,11 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     @Override
     public final long lifetimeMillis() {
         return lifetimeMillis;
+    }
+
+    @Override
+    public final SelectedVariant variant() {
+        return variant.get();
     }
 
     /** The channel became writable. */

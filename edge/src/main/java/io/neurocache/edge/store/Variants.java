@@ -136,6 +136,20 @@ public final class Variants {
         return known.isEmpty() ? VaryKey.ANY : known.getFirst().key();
     }
 
+    /** Returns what selects each variant of a route under a key, the most recent first. */
+    public List<VaryKey> varyKeys(String cacheKey, long route) {
+        return list(CacheKey.bytes(cacheKey)).variants().stream()
+                .filter(variant -> variant.isOf(route))
+                .map(VariantSet.Variant::key)
+                .toList();
+    }
+
+    /** Returns what selects the stored response for a request. */
+    public VaryKey vary(String cacheKey, long route, Fields request) {
+        VariantSet.Variant chosen = list(CacheKey.bytes(cacheKey)).match(route, request);
+        return chosen == null ? VaryKey.ANY : chosen.key();
+    }
+
     /** Returns whether anything is stored under a key. */
     public boolean exists(byte[] key) {
         long handle = store.acquire(key);

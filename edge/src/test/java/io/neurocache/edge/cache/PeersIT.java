@@ -549,12 +549,12 @@ class PeersIT {
             List<CompletableFuture<CacheRefresher.Result>> results = new ArrayList<>();
             for (EdgeRig rig : rigs) {
                 Await.until(
-                        () -> rig.edge().refresher().state(key) == CacheRefresher.State.FRESH,
+                        () -> rig.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
                         () -> "not stored");
             }
             for (EdgeRig rig : rigs) {
                 results.add(new CompletableFuture<>());
-                rig.edge().refresher().refresh(key, results.getLast()::complete);
+                rig.edge().refresher().refresh(key, 0, results.getLast()::complete);
             }
             int charged = 0;
             for (CompletableFuture<CacheRefresher.Result> result : results) {
@@ -576,12 +576,12 @@ class PeersIT {
         EdgeRig empty = edge(other(fetcher(key)));
         holder.get("/cache/" + key);
         Await.until(
-                () -> holder.edge().refresher().state(key) == CacheRefresher.State.FRESH,
+                () -> holder.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
                 () -> "not stored");
         directory.holds(fetcher(key), key, content("v1"));
         empty.edge().refresher().copyFromPeers(List.of("no route", "site/unknown", key));
         Await.until(
-                () -> empty.edge().refresher().state(key) == CacheRefresher.State.FRESH,
+                () -> empty.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
                 () -> "not copied");
         assertEquals(1, origin.requests().size());
     }

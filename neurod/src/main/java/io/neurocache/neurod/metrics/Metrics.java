@@ -264,7 +264,8 @@ final class Metrics {
                 s -> s.prediction.total().without().waitedSeconds());
         predict.counter(
                 "origin_requests",
-                "Requests for cacheable objects that this node caused at origins.",
+                "Requests for cacheable objects that this node caused at origins, except"
+                        + " for stale-while-revalidate.",
                 s -> s.prediction.total().with().originRequests());
         predict.counter(
                 "origin_requests_without",

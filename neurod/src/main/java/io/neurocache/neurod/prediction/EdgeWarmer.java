@@ -136,6 +136,7 @@ final class EdgeWarmer implements WarmedCache {
                 }
                 warmer.served(request, response(event), now);
             }
+            case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
             case PURGED ->
                     CacheKey.keysCoveredBy(event.key).forEach(key -> warmer.purged(key, now));
@@ -156,7 +157,8 @@ final class EdgeWarmer implements WarmedCache {
                             source(fetch.result.source()),
                             fetch.result.freshMillis() / MILLIS,
                             fetch.result.lifetimeMillis() / MILLIS,
-                            (fetch.nanos - fetch.startNanos) / NANOS);
+                            (fetch.nanos - fetch.startNanos) / NANOS,
+                            fetch.result.variant());
             warmer.fetched(fetch.key, response, fetch.nanos / NANOS);
         }
     }
@@ -212,7 +214,8 @@ final class EdgeWarmer implements WarmedCache {
                 source,
                 freshMillis / MILLIS,
                 mayPrefetch ? event.lifetimeMillis / MILLIS : 0,
-                event.waitedNanos / NANOS);
+                event.waitedNanos / NANOS,
+                event.variant);
     }
 
     private static Source source(Outcome outcome) {
@@ -250,11 +253,11 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     @Override
-    public State state(String key) {
+    public State state(String key, long variant) {
         if (edge.activeFills() - running > BUSY_FILLS) {
             return State.FORBIDDEN;
         }
-        return switch (refresher.state(key)) {
+        return switch (refresher.state(key, variant)) {
             case FRESH -> State.FRESH;
             case STALE -> State.STALE;
             case ABSENT -> State.ABSENT;
@@ -263,7 +266,7 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     @Override
-    public void fetch(String key, Reason reason, double worth) {
+    public void fetch(String key, long variant, Reason reason, double worth) {
         running++;
         if (reason == Reason.PAGE) {
             requests.allowWakeUp();
@@ -271,7 +274,9 @@ final class EdgeWarmer implements WarmedCache {
         listener.prefetchStarted(key, reason, worth);
         long start = requests.nanos();
         refresher.refresh(
-                key, result -> ended.add(new Fetched(key, result, start, requests.nanos())));
+                key,
+                variant,
+                result -> ended.add(new Fetched(key, result, start, requests.nanos())));
     }
 
     @Override

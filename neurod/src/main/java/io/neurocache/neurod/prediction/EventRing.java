@@ -38,6 +38,8 @@ final class EventRing {
         SERVED_MISS,
         /** The same without it. */
         SERVED,
+        /** The origin has responded to a visitor's request with a server error. */
+        FAILED,
         /** A hit that is not in the sample; only the key is set. */
         COUNTED,
         /** A peer has refreshed an object through this edge; only the key is set. */
@@ -62,6 +64,7 @@ final class EventRing {
         Outcome outcome = Outcome.HIT;
         long freshMillis;
         long lifetimeMillis;
+        long variant;
         long waitedNanos;
 
         private long sequence;

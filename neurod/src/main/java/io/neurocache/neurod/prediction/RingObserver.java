@@ -5,6 +5,7 @@ import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
+import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -20,7 +21,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the edge's events to the prediction thread, and allocates nothing for them.
+ * Passes the edge's events to the prediction thread, and allocates only for those that it passes in
+ * full.
  *
  * <p>Waking a thread costs about as much as a hit. So that thread takes events in batches, and is
  * woken only if it has no timer, the ring fills up, or a requested page has stale files.
@@ -99,11 +101,19 @@ public final class RingObserver implements CacheObserver {
         }
     }
 
-    /** Passes on a GET that got content on a cached route. */
+    /** Passes on a GET on a cached route that got content, or a server error of the origin. */
     public void responseStarted(RequestRecord response) {
         Route route = response.route();
         if (route != null && !route.isCached()) {
             return;
+        }
+        Event failure =
+                route != null && hasOriginFailed(response)
+                        ? claim(Kind.FAILED, response.key())
+                        : null;
+        if (route != null && failure != null) {
+            describe(failure, route, response.request().fields(), response.visitor());
+            publish(failure, false);
         }
         if (response.isObjectServed()) {
             served(response, route);
@@ -111,6 +121,16 @@ public final class RingObserver implements CacheObserver {
                 && response.visitor().isPrefetching(response.request())) {
             add(Kind.REFRESHED_BY_PEER, response.key());
         }
+    }
+
+    private static boolean hasOriginFailed(RequestRecord response) {
+        return response.missReason() != null
+                && switch (response.source()) {
+                    // A request that has waited gets a stale response only in place of an error.
+                    case STALE -> true;
+                    case MISS, PASS -> response.status() >= 500;
+                    default -> false;
+                };
     }
 
     private void served(RequestRecord response, @Nullable Route route) {
@@ -128,7 +148,9 @@ public final class RingObserver implements CacheObserver {
         } else {
             describe(event, route, response.request().fields(), response.visitor());
             event.freshMillis = response.freshMillis();
-            event.lifetimeMillis = response.lifetimeMillis();
+            SelectedVariant variant = response.variant();
+            event.variant = variant.id();
+            event.lifetimeMillis = variant.isRefreshable() ? response.lifetimeMillis() : 0;
             event.waitedNanos = isHit ? 0 : response.firstByteNanos();
         }
         publish(event, isUrgent);

@@ -33,12 +33,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The warmer with the real edge, on virtual time. */
@@ -52,6 +56,7 @@ class EdgeWarmerTest implements PredictionListener {
     private volatile String fields = "Cache-Control: max-age=10";
     private volatile String body = "v1";
     private volatile boolean isOriginDown;
+    private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
     private FakeOrigin origin;
     private VirtualEdge rig;
@@ -90,8 +95,11 @@ class EdgeWarmerTest implements PredictionListener {
             throws IOException, InterruptedException {
         String content = body;
         with.await(held);
+        String head = special.apply(request);
         if (isOriginDown) {
             with.reset();
+        } else if (head != null) {
+            with.send(FakeOrigin.lines("HTTP/1.1 " + head, "Content-Length: 0", "", ""));
         } else if (request.field("If-None-Match") == null) {
             with.send(
                     FakeOrigin.lines(
@@ -216,6 +224,8 @@ class EdgeWarmerTest implements PredictionListener {
         Conversation.Request refresh = prefetches().getFirst();
         assertEquals("\"1\"", refresh.field("If-None-Match"));
         assertEquals("gzip", refresh.field("Accept-Encoding"));
+        assertEquals("Mozilla/5.0 (compatible; NeuroCache)", refresh.field("User-Agent"));
+        assertEquals("*/*", refresh.field("Accept"));
         for (String name : List.of("Cookie", "Authorization", "X-Forwarded-For")) {
             assertNull(refresh.field(name), name);
         }
@@ -226,8 +236,73 @@ class EdgeWarmerTest implements PredictionListener {
     void variantOfAVisitorIsNotRefreshed() throws IOException {
         fields = "Cache-Control: max-age=10\r\nVary: Cookie";
         makePopular("/", "Cookie", "id=1");
+        purge(new Purge(Purge.Target.KEYS, List.of(SITE + "/"), false));
+        pass(2);
+        makePopular("/", "Cookie", "id=1");
         pass(11);
         assertEquals(List.of(), prefetches());
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "text/html")
+    void refreshRepeatsTheAcceptOfItsVariant(@Nullable String accept) throws IOException {
+        fields = "Cache-Control: max-age=10\r\nVary: Accept";
+        String[] visitor = accept == null ? new String[0] : new String[] {"Accept", accept};
+        makePopular("/", visitor);
+        pass(11);
+        assertEquals(accept, prefetches().getFirst().field("Accept"));
+        assertTrue(isHit(get("/", visitor)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"302 Found", "200 OK"})
+    void hitsOfAnotherVariantEarnNothing(String status) throws IOException {
+        fields = "Cache-Control: max-age=10\r\nVary: Accept-Language";
+        String german = status + "\r\nCache-Control: max-age=3600\r\nVary: Accept-Language";
+        special = request -> "de".equals(request.field("Accept-Language")) ? german : null;
+        makePopular("/", "Accept-Language", "en");
+        pass(10);
+        assertTrue(isHit(get("/", "Accept-Language", "en")));
+        for (int i = 0; i < 40; i++) {
+            get("/", "Accept-Language", "de");
+            pass(.25);
+        }
+        // 20 other objects, the two variants, and the expiry of the English one.
+        assertEquals(23, warmer.stats().getFirst().without().originRequests());
+        assertEquals(
+                List.of("en", "en"),
+                prefetches().stream().map(each -> each.field("Accept-Language")).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/error-, 0", "/error?, 1"})
+    void serverErrorsOfSeveralPathsStopPrefetches(String prefix, int expected) throws IOException {
+        makePopular("/");
+        special = request -> request.target().startsWith("/error") ? "503 Unavailable" : null;
+        for (int i = 0; i < 5; i++) {
+            assertEquals(503, get(prefix + i).statusCode());
+        }
+        pass(11);
+        assertEquals(expected, prefetches().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"403 Forbidden", "200 OK\r\nSet-Cookie: id=1"})
+    void visitorsStillCollapseAfterARejectedRefresh(String head) throws IOException {
+        makePopular("/");
+        special = request -> request.field("Sec-Purpose") == null ? null : head;
+        pass(11);
+        assertEquals(1, prefetches().size());
+        int before = origin.requests().size();
+        held = new CountDownLatch(1);
+        List<Call> calls = List.of(begin(1, "/"), begin(2, "/"), begin(3, "/"));
+        rig.settle();
+        held.countDown();
+        for (Call call : calls) {
+            assertEquals("v1", call.get().body());
+        }
+        assertEquals(before + 1, origin.requests().size());
     }
 
     @Test

@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
  * What the {@link Warmer} knows of one object: when it expires, and when it would expire if it had
  * never been warmed. Comparing the two for each request yields the waits that were saved, and the
  * requests that were extra.
+ *
+ * <p>It follows one variant. Only that is refreshed, and only its hits can earn. Requests that earn
+ * are at least a lifetime apart for each variant. A cache without warming misses at the first
+ * chance after each lifetime, so it has at least as many misses, whatever clients send.
  */
 final class KnownObject {
     /** This object, and its entries in the table and among the timers. */
-    private static final int BYTES = 240;
+    private static final int BYTES = 288;
 
     private static final double SMOOTHING = .25;
 
@@ -30,6 +34,7 @@ final class KnownObject {
     final long number;
 
     final OriginBudget origin;
+    long variant;
     double lifetime;
     double expires = Double.NEGATIVE_INFINITY;
 
@@ -51,6 +56,9 @@ final class KnownObject {
 
     /** When the origin last responded. Requests that arrived before then were collapsed. */
     private double respondedAt = Double.NEGATIVE_INFINITY;
+
+    /** The same for all other variants. */
+    private double othersRespondedAt = Double.NEGATIVE_INFINITY;
 
     /** Whether it would expire at {@link #coldExpires} without warming, or at the same time. */
     private boolean isWarmed;
@@ -109,7 +117,18 @@ final class KnownObject {
     /** Accounts for the response to a visitor. */
     void served(long client, Response response, double budget, double now) {
         isShared |= client != firstClient;
+        if (response.variant() != variant) {
+            if (!prefers(response, now)) {
+                servedOther(response, budget, now);
+                return;
+            }
+            follow(response.variant(), now);
+        }
         lifetime = response.lifetimeSeconds();
+        if (lifetime == 0) {
+            // Without a lifetime, nothing shows when it would expire.
+            abandon(now);
+        }
         Source source = response.source();
         // A request that joins a refresh gets what that gets from a peer.
         if (source == Source.CACHE
@@ -121,6 +140,46 @@ final class KnownObject {
         }
         unusedFetches = 0;
         expires = now + response.freshSeconds();
+        reserve(now);
+    }
+
+    /** Returns whether to follow the variant of a response instead. */
+    private boolean prefers(Response other, double now) {
+        boolean isWanted = isWarmed && lifetime > 0 && unusedFetches <= 1;
+        return fetch == null && (expires <= now || (!isWanted && other.lifetimeSeconds() > 0));
+    }
+
+    private void follow(long other, double now) {
+        abandon(now);
+        variant = other;
+        respondedAt = Math.max(respondedAt, othersRespondedAt);
+        othersRespondedAt = respondedAt;
+    }
+
+    /** Accounts for a variant that fares as it would without warming. */
+    private void servedOther(Response response, double budget, double now) {
+        if (response.source() != Source.ORIGIN) {
+            return;
+        }
+        double waited = response.waitedSeconds();
+        origin.waited(waited);
+        origin.wouldHaveWaited(waited);
+        if (now - waited >= othersRespondedAt) {
+            othersRespondedAt = now;
+            origin.earn(budget, now);
+            origin.spend();
+        }
+    }
+
+    /**
+     * Ends the comparison. The miss that a reserve is for will look like any other, so it pays now.
+     */
+    void abandon(double now) {
+        reserve(now);
+        if (hasReserve) {
+            origin.forfeit();
+        }
+        isWarmed = false;
         reserve(now);
     }
 
@@ -138,7 +197,8 @@ final class KnownObject {
         if (wouldReachOrigin) {
             origin.earn(budget, now);
             origin.wouldHaveWaited(reachedOrigin ? waited : Math.max(waited, waitSeconds()));
-            coldExpires = arrival + lifetime;
+            // So one stored response earns at most once.
+            coldExpires = Math.max(arrival + lifetime, now + response.freshSeconds());
             isWarmed &= !reachedOrigin;
         } else if (isCollapsed) {
             origin.wouldHaveWaited(waited);
@@ -212,6 +272,9 @@ final class KnownObject {
         }
         lifetime = response.lifetimeSeconds();
         if (response.freshSeconds() > 0) {
+            if (response.variant() != variant) {
+                follow(response.variant(), now);
+            }
             expires = now + response.freshSeconds();
         }
         reserve(now);

@@ -4,6 +4,8 @@ import io.neurocache.predict.warm.OriginStats.Load;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * The account of one origin, and its fetches.
@@ -31,7 +33,10 @@ final class OriginBudget {
     /** The balance may reach the recent budget or this, so that quiet sites survive a purge. */
     private static final double MIN_SAVINGS = 100;
 
-    /** After this many failed fetches in a row, only a visitor's request tries the origin. */
+    /**
+     * After failures for this many paths in a row, only a visitor's request tries the origin. One
+     * broken page is no failing origin.
+     */
     private static final int MAX_FAILURES = 3;
 
     /** The weight of a new wait in the mean. */
@@ -43,7 +48,8 @@ final class OriginBudget {
     final Deque<KnownObject> queue = new ArrayDeque<>(0);
 
     int running;
-    private int failures;
+    private final Set<String> failedPaths = new HashSet<>(0);
+    private double lastBudget;
     private double balance;
     private double recentBudget;
     private double earnedAt = Double.NEGATIVE_INFINITY;
@@ -77,8 +83,14 @@ final class OriginBudget {
     void earn(double budget, double now) {
         recentBudget = recentBudget * Math.exp((earnedAt - now) / RECENT_SECONDS) + budget;
         earnedAt = now;
+        lastBudget = budget;
         balance = Math.min(balance + budget, Math.max(MIN_SAVINGS, recentBudget)) + 1;
         without = without.plus(0, 0, 1);
+    }
+
+    /** Takes back in advance what one request will earn. */
+    void forfeit() {
+        balance -= 1 + lastBudget;
     }
 
     /** Records a request that the origin has got. */
@@ -89,7 +101,7 @@ final class OriginBudget {
 
     /** Records that a visitor has waited for a response of the origin. */
     void waited(double seconds) {
-        failures = 0;
+        succeeded();
         with = with.plus(1, seconds, 0);
         meanWait += (seconds - meanWait) * Math.max(SMOOTHING, 1.0 / with.waits());
     }
@@ -117,15 +129,18 @@ final class OriginBudget {
     }
 
     void succeeded() {
-        failures = 0;
+        failedPaths.clear();
     }
 
-    void failed() {
-        failures++;
+    void failed(String key) {
+        if (!isFailing()) {
+            int query = key.indexOf('?');
+            failedPaths.add(query < 0 ? key : key.substring(0, query));
+        }
     }
 
     boolean isFailing() {
-        return failures >= MAX_FAILURES;
+        return failedPaths.size() >= MAX_FAILURES;
     }
 
     OriginStats stats() {

@@ -7,9 +7,20 @@ package io.neurocache.predict.warm;
  *     stored
  * @param lifetimeSeconds the same right after a refresh; 0 if it must not be refreshed
  * @param waitedSeconds the time since the request arrived or the fetch started
+ * @param variant distinguishes the responses that are stored under one key
  */
 public record Response(
-        Source source, double freshSeconds, double lifetimeSeconds, double waitedSeconds) {
+        Source source,
+        double freshSeconds,
+        double lifetimeSeconds,
+        double waitedSeconds,
+        long variant) {
+    /** Creates the response for a key without variants. */
+    public Response(
+            Source source, double freshSeconds, double lifetimeSeconds, double waitedSeconds) {
+        this(source, freshSeconds, lifetimeSeconds, waitedSeconds, 0);
+    }
+
     /** Where a response came from. */
     public enum Source {
         /** From the cache. For a fetch: it was fresh, or a visitor's request was fetching it. */

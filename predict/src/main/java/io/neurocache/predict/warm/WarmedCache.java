@@ -27,7 +27,8 @@ public interface WarmedCache {
     /** Returns the hash under which an object's history is kept. */
     long hash(String key);
 
-    State state(String key);
+    /** Returns the state of an object's {@linkplain Response#variant variant}. */
+    State state(String key, long variant);
 
     /**
      * Starts to validate or fetch an object. Exactly one call of {@link Warmer#fetched} must
@@ -35,7 +36,7 @@ public interface WarmedCache {
      *
      * @param worth the visits that are expected during its next lifetime
      */
-    void fetch(String key, Reason reason, double worth);
+    void fetch(String key, long variant, Reason reason, double worth);
 
     /**
      * Notifies a cache that delivers events in batches: from some time on, a request for a page

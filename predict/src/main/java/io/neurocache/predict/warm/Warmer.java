@@ -13,10 +13,12 @@ import io.neurocache.predict.warm.WarmedCache.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -49,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Cost</h2>
  *
  * A hit takes two table lookups, a timer O(log n). The objects take at most {@value #MAX_BYTES}
- * bytes; those that were requested least recently are dropped.
+ * bytes; those that were requested least recently are dropped. Objects of a single client go first
+ * while they are more than a quarter, so that one client cannot flush the others.
  */
 public final class Warmer {
     /** For how long a caller may delay events and timers without making refreshes late. */
@@ -100,6 +103,9 @@ public final class Warmer {
 
     /** In the order of their last requests. */
     private final SequencedMap<String, KnownObject> objects = new LinkedHashMap<>();
+
+    /** Those of them that only one client has requested, in the same order. */
+    private final SequencedSet<KnownObject> unshared = new LinkedHashSet<>();
 
     private final NavigableSet<KnownObject> timers =
             new TreeSet<>(
@@ -235,8 +241,24 @@ public final class Warmer {
         if (request.role() == Request.Role.FILE && !request.isCrawler()) {
             learnFile(object, request.client());
         }
+        if (object.isShared()) {
+            unshared.remove(object);
+        } else {
+            unshared.addLast(object);
+        }
         while (bytes > MAX_BYTES) {
-            drop(objects.pollFirstEntry().getValue());
+            drop(
+                    unshared.size() > objects.size() / 4
+                            ? unshared.getFirst()
+                            : objects.firstEntry().getValue());
+        }
+    }
+
+    /** Records that the origin has responded to a visitor's request with a server error. */
+    public void failed(Request request) {
+        OriginBudget origin = origins.get(request.origin());
+        if (origin != null) {
+            origin.failed(request.key());
         }
     }
 
@@ -261,9 +283,11 @@ public final class Warmer {
         return object;
     }
 
-    /** Releases an object that has left the table. */
     private void drop(KnownObject object) {
+        objects.remove(object.key);
+        unshared.remove(object);
         bytes -= object.bytes();
+        object.abandon(now);
         object.lost(now);
         setTimer(object, NEVER, null);
     }
@@ -299,7 +323,10 @@ public final class Warmer {
         setTimer(object, Math.max(earliest, object.expires - lead), Reason.EXPIRY);
     }
 
-    /** Returns the longest time before its expiry at which an object is refreshed. */
+    /**
+     * Returns the longest time before its expiry at which an object is refreshed. It must stay
+     * inside the window of the edge's {@code Refresher.isYoung}, which skips earlier refreshes.
+     */
     private static double maxLeadSeconds(double lifetimeSeconds) {
         return Math.max(lifetimeSeconds * .08, Math.min(lifetimeSeconds * .4, .8));
     }
@@ -392,7 +419,7 @@ public final class Warmer {
         if (!mayFetch(object) || decide(object, worth) != Decision.REFRESH) {
             return;
         }
-        State state = cache.state(object.key);
+        State state = cache.state(object.key, object.variant);
         // Fetching what the eviction policy has dropped would only displace something better.
         if (state == State.FORBIDDEN || (state == State.ABSENT && reason == Reason.EXPIRY)) {
             return;
@@ -418,7 +445,7 @@ public final class Warmer {
             } else {
                 running.put(object.key, object);
                 origin.started(fetch.reason);
-                cache.fetch(object.key, fetch.reason, fetch.worth);
+                cache.fetch(object.key, object.variant, fetch.reason, fetch.worth);
             }
         }
     }
@@ -439,7 +466,7 @@ public final class Warmer {
         if (response.lifetimeSeconds() > 0) {
             origin.succeeded();
         } else if (response.source() != Source.CACHE) {
-            origin.failed();
+            origin.failed(key);
         }
         object.endFetch(response, now);
         if (object.equals(objects.get(key))) {
@@ -480,7 +507,7 @@ public final class Warmer {
         earliestSearch = now + objects.size() * SEARCH_PAUSE_SECONDS;
         for (KnownObject object : objects.values()) {
             if (object.expires > now && object.isShared()) {
-                State state = cache.state(object.key);
+                State state = cache.state(object.key, object.variant);
                 if (state == State.ABSENT || state == State.STALE) {
                     object.lost(now);
                     setTimer(object, now, Reason.PURGE);
@@ -515,7 +542,9 @@ public final class Warmer {
                 chance,
                 worth,
                 object.origin.price(),
-                cache.state(key) == State.FORBIDDEN ? Decision.FORBIDDEN : decide(object, worth),
+                cache.state(key, object.variant) == State.FORBIDDEN
+                        ? Decision.FORBIDDEN
+                        : decide(object, worth),
                 files == null
                         ? List.of()
                         : files.all().stream()

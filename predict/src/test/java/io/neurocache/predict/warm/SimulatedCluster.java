@@ -28,6 +28,12 @@ final class SimulatedCluster {
     long waits;
     double latency;
     boolean isOriginDown;
+    boolean isRouteOff;
+
+    /**
+     * The lifetimes of the variants 1, 2 and so on of each key; negative if it is not refreshed.
+     */
+    double[] otherLifetimes = {};
 
     private final double lifetime;
     private final PriorityQueue<Task> tasks =
@@ -57,7 +63,11 @@ final class SimulatedCluster {
     }
 
     boolean get(Request request) {
-        boolean isMiss = nodes.get((int) (request.client() % nodes.size())).get(request);
+        return get(request, 0);
+    }
+
+    boolean get(Request request, long variant) {
+        boolean isMiss = nodes.get((int) (request.client() % nodes.size())).get(request, variant);
         pass(0);
         return isMiss;
     }
@@ -82,6 +92,14 @@ final class SimulatedCluster {
         }
     }
 
+    private double lifetime(long variant) {
+        return variant == 0 ? lifetime : otherLifetimes[(int) variant - 1];
+    }
+
+    private static String stored(String key, long variant) {
+        return variant == 0 ? key : key + " " + variant;
+    }
+
     private void at(double time, Runnable action) {
         tasks.add(new Task(time, ++lastTask, action));
     }
@@ -98,20 +116,23 @@ final class SimulatedCluster {
             warmer = new Warmer(this, new Histories(100_000), new RateAgent(), budget);
         }
 
-        private boolean get(Request request) {
-            String key = request.key();
+        private boolean get(Request request, long variant) {
+            String key = stored(request.key(), variant);
             warmer.requested(request, now);
             if (fresh(key) > 0) {
-                warmer.served(request, new Response(Source.CACHE, fresh(key), lifetime, 0), now);
+                warmer.served(request, response(Source.CACHE, key, variant, now), now);
                 return false;
             }
             waits++;
             double start = now;
             at(
-                    fill(key),
+                    fill(key, variant),
                     () -> {
                         if (!isOriginDown) {
-                            warmer.served(request, response(Source.ORIGIN, key, start), now);
+                            warmer.served(
+                                    request, response(Source.ORIGIN, key, variant, start), now);
+                        } else {
+                            warmer.failed(request);
                         }
                     });
             return true;
@@ -121,8 +142,9 @@ final class SimulatedCluster {
             return expires.getOrDefault(key, Double.NEGATIVE_INFINITY) - now;
         }
 
-        private Response response(Source source, String key, double start) {
-            return new Response(source, fresh(key), lifetime, now - start);
+        private Response response(Source source, String key, long variant, double start) {
+            double refreshed = isRouteOff ? 0 : Math.max(0, lifetime(variant));
+            return new Response(source, fresh(key), refreshed, now - start, variant);
         }
 
         private boolean isFilling(String key) {
@@ -130,10 +152,10 @@ final class SimulatedCluster {
         }
 
         /** Starts or joins a request to the origin; returns when it ends. */
-        private double fill(String key) {
+        private double fill(String key, long variant) {
             if (!isFilling(key)) {
                 originRequests++;
-                double until = now + lifetime;
+                double until = now + Math.abs(lifetime(variant));
                 arrives.put(key, now + latency);
                 at(
                         now + latency,
@@ -153,7 +175,8 @@ final class SimulatedCluster {
         }
 
         @Override
-        public State state(String key) {
+        public State state(String name, long variant) {
+            String key = stored(name, variant);
             if (isForbidden) {
                 return State.FORBIDDEN;
             }
@@ -163,24 +186,26 @@ final class SimulatedCluster {
         }
 
         @Override
-        public void fetch(String key, Reason reason, double worth) {
+        public void fetch(String name, long variant, Reason reason, double worth) {
+            String key = stored(name, variant);
+            double seconds = lifetime(variant);
             fetched.add(key);
             Node owner = nodes.get(Math.floorMod(hash(key), nodes.size()));
             Source free = owner.equals(this) ? Source.CACHE : Source.PEER;
             if (!owner.equals(this)) {
-                at(now, () -> owner.warmer.fetchedByPeer(key));
+                at(now, () -> owner.warmer.fetchedByPeer(name));
             }
-            boolean isYoung = owner.fresh(key) > Math.max(lifetime / 10, Math.min(lifetime / 2, 1));
+            boolean isYoung = owner.fresh(key) > Math.max(seconds / 10, Math.min(seconds / 2, 1));
             Source source = isYoung || owner.isFilling(key) ? free : Source.ORIGIN;
             double start = now;
             at(
-                    isYoung ? now : owner.fill(key),
+                    isYoung ? now : owner.fill(key, variant),
                     () -> {
                         if (isOriginDown) {
-                            warmer.fetched(key, new Response(source, 0, 0, now - start), now);
+                            warmer.fetched(name, new Response(source, 0, 0, now - start), now);
                         } else {
                             expires.put(key, now + owner.fresh(key));
-                            warmer.fetched(key, response(source, key, start), now);
+                            warmer.fetched(name, response(source, key, variant, start), now);
                         }
                     });
         }

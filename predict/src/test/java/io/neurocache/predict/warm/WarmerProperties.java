@@ -3,6 +3,7 @@ package io.neurocache.predict.warm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -34,6 +35,38 @@ class WarmerProperties {
         assertEquals(cold.originRequests, warm.stats().without().originRequests());
         assertEquals(warm.waits, warm.stats().with().waits());
         assertEquals(cold.waits, warm.stats().without().waits());
+    }
+
+    @Property(tries = 40)
+    void variantsNeverExceedTheBudget(
+            @ForAll long seed, @ForAll @IntRange(min = 5, max = 100) int percent) {
+        SplittableRandom random = new SplittableRandom(seed);
+        SimulatedCluster warm = new SimulatedCluster(1, 10, percent / 100.0);
+        SimulatedCluster cold = new SimulatedCluster(1, 10, 0);
+        warm.otherLifetimes = new double[] {1, 10, 3_600, -600};
+        cold.otherLifetimes = warm.otherLifetimes;
+        double pause = 0;
+        int usual = 0;
+        for (int i = 0; i < 4_000; i++) {
+            if (i % 100 == 0) {
+                pause = Math.pow(10, random.nextDouble(-2, 1));
+                usual = random.nextInt(5);
+                warm.isRouteOff = random.nextInt(10) == 0;
+            }
+            String key = "/" + (int) Math.pow(30, random.nextDouble());
+            Request request = new Request(key, "o", random.nextInt(9), Request.Role.OTHER, false);
+            int variant = random.nextInt(3) == 0 ? random.nextInt(5) : usual;
+            double seconds = random.nextExponential() * pause;
+            for (SimulatedCluster cluster : List.of(warm, cold)) {
+                cluster.pass(seconds);
+                cluster.get(request, variant);
+            }
+            assertTrue(
+                    (double) warm.originRequests
+                            <= cold.originRequests * (1 + percent / 100.0) + 1e-6);
+        }
+        assertEquals(warm.originRequests, warm.stats().with().originRequests());
+        assertTrue(warm.waits <= cold.waits);
     }
 
     @Property(tries = 6)

@@ -103,6 +103,44 @@ class WarmerTest {
         assertEquals(List.of(), site.fetched);
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {-3_600, 1, 3_600})
+    void hitsOfAnotherVariantEarnNothing(double lifetime) {
+        site.otherLifetimes = new double[] {lifetime};
+        earn(40);
+        visit("/", 11, 60);
+        assertEquals(List.of("/"), site.fetched);
+        long earned = site.stats().without().originRequests();
+        long misses = 0;
+        for (int i = 0; i < 400; i++) {
+            misses += site.get(new Request("/", "origin", 7, Role.PAGE, false), 1) ? 1 : 0;
+            visit("/", 1, .25);
+        }
+        assertEquals(earned + misses, site.stats().without().originRequests());
+        assertEquals(0, visit("/", 100, 60), "the wanted variant stays fresh");
+    }
+
+    @Test
+    void hitsEarnNothingOnceTheRouteForbidsPrefetching() {
+        earn(40);
+        visit("/", 10, 60);
+        long earned = site.stats().without().originRequests();
+        site.isRouteOff = true;
+        assertEquals(0, visit("/", 100, 1));
+        assertEquals(earned, site.stats().without().originRequests());
+    }
+
+    @Test
+    void oneClientCannotFlushTheTable() {
+        visit("/", 2, 1);
+        String path = "/" + "x".repeat(500);
+        for (int i = 0; i < 11_000; i++) {
+            site.get(path + i, 7);
+        }
+        assertNull(site.warmer().forecast(path + 0, site.now));
+        assertNotNull(site.warmer().forecast("/", site.now));
+    }
+
     @Test
     void budgetOfZeroFetchesNothing() {
         earn(400);

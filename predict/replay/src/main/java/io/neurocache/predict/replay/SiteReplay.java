@@ -297,13 +297,13 @@ final class SiteReplay implements WarmedCache, Closeable {
     }
 
     @Override
-    public State state(String name) {
+    public State state(String name, long variant) {
         int key = key(name);
         return !cache.holds(key) ? State.ABSENT : now < expires[key] ? State.FRESH : State.STALE;
     }
 
     @Override
-    public void fetch(String name, Reason reason, double worth) {
+    public void fetch(String name, long variant, Reason reason, double worth) {
         wanted.add(name);
     }
 
