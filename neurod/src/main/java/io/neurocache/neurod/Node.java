@@ -146,7 +146,7 @@ final class Node implements AutoCloseable {
                             accessLog.isPresent() ? accessLog.get() : ResponseListener.NONE);
             edge = openEdge(config, data, catalog, observers);
             open.add("edge", this::closeEdge);
-            isCold = edge.recovery().objects() == 0 && settings.prefetchBudget().share() > 0;
+            isCold = edge.recovery().objects() == 0;
 
             membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
 
@@ -356,7 +356,11 @@ final class Node implements AutoCloseable {
                 && cluster.isLeased(cluster.appliedIndex())) {
             isCold = false;
             if (edge.peerCount() > 0) {
-                PopularObjects.find(raft, edge.refresher()::copyFromPeers);
+                PopularObjects.find(
+                        raft,
+                        settings.prefetchBudget(),
+                        settings.slabBytes(),
+                        edge.refresher()::copyFromPeers);
             }
         }
     }

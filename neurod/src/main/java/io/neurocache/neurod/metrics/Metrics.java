@@ -302,6 +302,10 @@ final class Metrics {
                 "events_dropped",
                 "Events dropped because prediction was too slow.",
                 s -> s.prediction.dropped());
+        predict.counter(
+                "failures",
+                "Times that prediction failed and started again.",
+                s -> s.prediction.failures());
     }
 
     private static void models(Section predict) {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public final class PredictionService implements AutoCloseable {
 
     /** The pause while fetches wait for the end of others. */
     private static final long BACKLOG_NANOS = 20_000_000;
+
+    /** Failures within this time after a logged one are only counted. */
+    private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int MAX_TASKS = 64;
     private static final int CHECK_SECONDS = 5;
@@ -58,10 +62,11 @@ public final class PredictionService implements AutoCloseable {
     private volatile List<OriginStats> stats = List.of();
     private volatile @Nullable EvictionAdvisor advisor;
     private volatile boolean isClosed;
+    private final AtomicLong failures = new AtomicLong();
 
     // Confined to the thread.
     private @Nullable EdgeWarmer warmer;
-    private boolean hasFailed;
+    private long loggedNanos;
 
     /**
      * Starts the prediction thread.
@@ -93,12 +98,13 @@ public final class PredictionService implements AutoCloseable {
         while (!isClosed) {
             try {
                 runOnce();
-            } catch (RuntimeException e) {
-                if (!hasFailed) {
+            } catch (RuntimeException | Error e) {
+                warmer = null;
+                long nanos = requests.nanos();
+                if (failures.incrementAndGet() == 1 || nanos - loggedNanos >= LOG_PAUSE_NANOS) {
+                    loggedNanos = nanos;
                     LOG.error("prediction has failed, and starts again without what it learned", e);
                 }
-                hasFailed = true;
-                warmer = null;
                 LockSupport.parkNanos(BATCH_NANOS);
             }
         }
@@ -169,9 +175,14 @@ public final class PredictionService implements AutoCloseable {
         }
     }
 
+    /** Returns the budget of a node for the state of the cluster's switch. */
+    static PrefetchBudget switched(PrefetchBudget configured, Content state) {
+        return configured.switched(
+                state instanceof Content.Value(ByteString value) ? value.text() : "");
+    }
+
     private void switchPrefetching(Content state) {
-        String text = state instanceof Content.Value(ByteString value) ? value.text() : "";
-        PrefetchBudget next = configured.switched(text);
+        PrefetchBudget next = switched(configured, state);
         if (!next.equals(budget)) {
             budget = next;
             LOG.info("an operator has switched prefetching, its budget is now {}", next);
@@ -180,7 +191,7 @@ public final class PredictionService implements AutoCloseable {
 
     /** Returns the current status. It may be slightly out of date. */
     public PredictionStatus status() {
-        return new PredictionStatus(budget.share(), stats, requests.dropped());
+        return new PredictionStatus(budget.share(), stats, requests.dropped(), failures.get());
     }
 
     @Override

@@ -9,8 +9,10 @@ import java.util.List;
  * @param budget the extra requests that each origin may get, as a share; 0 while prefetching is off
  * @param origins what warming has cost and saved, ordered by name
  * @param dropped events dropped because the queue was full
+ * @param failures how often prediction has failed and started again
  */
-public record PredictionStatus(double budget, List<OriginStats> origins, long dropped) {
+public record PredictionStatus(
+        double budget, List<OriginStats> origins, long dropped, long failures) {
     /** Returns the sum over all origins. */
     public OriginStats total() {
         return OriginStats.sum(origins);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.coherence.Purge;
@@ -15,12 +16,15 @@ import io.neurocache.edge.exchange.ResponseListener;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.cluster.FakeClusterAccess;
+import io.neurocache.neurod.config.PrefetchBudget;
 import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.OriginStats;
@@ -388,6 +392,39 @@ class EdgeWarmerTest implements PredictionListener {
         held.countDown();
         assertFalse(isHit(page.get()));
         assertTrue(isHit(get("/a.css")));
+    }
+
+    @Test
+    void threadCountsEachFailureAndContinues() throws IOException {
+        PredictionListener broken =
+                new PredictionListener() {
+                    @Override
+                    public void served(String key, boolean isHit) {
+                        if (key.endsWith("/error")) {
+                            throw new StackOverflowError("for the test");
+                        }
+                        Check.argument(!key.endsWith("/exception"), "for the test");
+                    }
+
+                    @Override
+                    public void prefetchStarted(String key, Reason reason, double worth) {}
+                };
+        try (var service =
+                new PredictionService(
+                        new PrefetchBudget(25),
+                        new RateAgent(),
+                        rig.edge(),
+                        requests,
+                        new FakeClusterAccess(),
+                        broken)) {
+            get("/error");
+            get("/exception");
+            get("/");
+            Await.until(
+                    () -> service.status().total().with().waits() == 1,
+                    () -> service.status().toString());
+            assertEquals(2, service.status().failures());
+        }
     }
 
     @Test
