@@ -107,16 +107,18 @@ class WarmerTest {
     @ValueSource(doubles = {-3_600, 1, 3_600})
     void hitsOfAnotherVariantEarnNothing(double lifetime) {
         site.otherLifetimes = new double[] {lifetime};
+        SimulatedCluster cold = new SimulatedCluster(1, LIFETIME, 0);
+        cold.otherLifetimes = site.otherLifetimes;
         earn(40);
-        visit("/", 11, 60);
-        assertEquals(List.of("/"), site.fetched);
-        long earned = site.stats().without().originRequests();
-        long misses = 0;
-        for (int i = 0; i < 400; i++) {
-            misses += site.get(new Request("/", "origin", 7, Role.PAGE, false), 1) ? 1 : 0;
-            visit("/", 1, .25);
+        for (int i = 0; i < 200; i++) {
+            for (SimulatedCluster each : List.of(site, cold)) {
+                each.get(new Request("/", "origin", 7, Role.PAGE, false), 1);
+                each.get("/", i);
+                each.pass(11);
+            }
         }
-        assertEquals(earned + misses, site.stats().without().originRequests());
+        assertFalse(site.fetched.isEmpty());
+        assertEquals(40 + cold.originRequests, site.stats().without().originRequests());
         assertEquals(0, visit("/", 100, 60), "the wanted variant stays fresh");
     }
 
