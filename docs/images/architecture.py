@@ -114,7 +114,7 @@ def draw(picture):
     text(385, 261, "Predictor", 15, bold=True)
     for y, name, what in ((272, "Value model", "what to keep"),
                           (326, "Warmer", "what to refresh"),
-                          (394, "GPT-2, optional", "more candidates")):
+                          (394, "GPT-2 and PPO", "what it is worth")):
         box(300, y, 170, 46, "learn_box", "learn")
         text(385, y + 20, name, 13.5, bold=True)
         text(385, y + 37, what, 13, "soft")
