@@ -6,6 +6,7 @@ import io.neurocache.base.Hashes;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.rules.CacheKey;
@@ -134,7 +135,7 @@ final class EdgeWarmer implements WarmedCache {
                 if (event.kind == EventRing.Kind.SERVED) {
                     warmer.requested(request, now);
                 }
-                warmer.served(request, response(event), now);
+                warmer.served(request, response(event, request.isCrawler()), now);
             }
             case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
@@ -181,7 +182,10 @@ final class EdgeWarmer implements WarmedCache {
                 route.origins(),
                 addresses ->
                         addresses.stream()
-                                .map(OriginAddress::toString)
+                                .map(each ->
+                                        new OriginAddress(each.tls(), each.host(), each.port(), "")
+                                                .toString())
+                                .distinct()
                                 .sorted()
                                 .collect(Collectors.joining(" ")));
     }
@@ -205,8 +209,14 @@ final class EdgeWarmer implements WarmedCache {
         return known.isCrawler;
     }
 
-    private static Response response(Event event) {
-        Source source = source(event.outcome);
+    private static Response response(Event event, boolean isCrawler) {
+        // A refresh saves no wait for a crawler that would get the stale response.
+        boolean acceptsStale =
+                isCrawler
+                        && event.route != null
+                        && event.route.get(RouteKey.STALE_FOR_CRAWLERS).isPositive();
+        Source source =
+                acceptsStale && event.outcome == Outcome.HIT ? Source.STALE : source(event.outcome);
         boolean mayPrefetch = event.route != null && event.route.mayPrefetch();
         // A stale response is being validated in the background.
         long freshMillis = source == Source.STALE ? event.lifetimeMillis : event.freshMillis;

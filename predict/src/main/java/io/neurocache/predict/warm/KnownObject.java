@@ -63,6 +63,12 @@ final class KnownObject {
     /** Whether it would expire at {@link #coldExpires} without warming, or at the same time. */
     private boolean isWarmed;
 
+    /**
+     * Whether it has left the cache. Without warming, one node would then ask the origin and the
+     * others would copy from it, so only the node whose fetch reaches the origin may earn.
+     */
+    private boolean isLost;
+
     private double coldExpires;
     private boolean hasReserve;
 
@@ -133,11 +139,12 @@ final class KnownObject {
         // A request that joins a refresh gets what that gets from a peer.
         if (source == Source.CACHE
                 || source == Source.ORIGIN
-                || (source == Source.PEER && fetch != null)) {
+                || (source == Source.PEER && fetch != null && !isLost)) {
             compare(response, budget, now);
         } else {
             isWarmed = false;
         }
+        isLost &= fetch != null;
         unusedFetches = 0;
         expires = now + response.freshSeconds();
         reserve(now);
@@ -237,15 +244,22 @@ final class KnownObject {
     void startFetch(Reason reason, double worth, double now) {
         Fetch started = new Fetch(reason, worth, now);
         started.wasWarmed = isWarmed;
-        markWarmed();
+        warm();
         fetch = started;
         unusedFetches++;
         origin.withhold(1);
         reserve(now);
     }
 
-    /** Records that its expiry is about to change because of warming, here or on another node. */
-    void markWarmed() {
+    /** Records that another node's warmer has requested it. */
+    void fetchedByPeer() {
+        if (!isLost) {
+            warm();
+        }
+    }
+
+    /** Records that its expiry is about to change because of warming. */
+    private void warm() {
         if (!isWarmed) {
             isWarmed = true;
             coldExpires = expires;
@@ -270,6 +284,8 @@ final class KnownObject {
         } else if (source == Source.CACHE) {
             isWarmed &= ended.wasWarmed;
         }
+        isWarmed &= !isLost || source == Source.ORIGIN;
+        isLost = false;
         lifetime = response.lifetimeSeconds();
         if (response.freshSeconds() > 0) {
             if (response.variant() != variant) {
@@ -283,7 +299,8 @@ final class KnownObject {
     /** Records that it has left the cache, as it would have without warming. */
     void lost(double now) {
         expires = Math.min(expires, now);
-        coldExpires = Math.min(coldExpires, now);
+        isWarmed = false;
+        isLost = true;
         reserve(now);
     }
 

@@ -216,7 +216,9 @@ public final class Warmer {
     /** Learns from the response to a visitor, which must have content and a status below 400. */
     public void served(Request request, Response response, double time) {
         setTime(time);
-        KnownObject object = track(request);
+        // Stale responses for crawlers start no validation, so they change nothing.
+        KnownObject object =
+                request.isCrawler() && response.source() == Source.STALE ? null : track(request);
         if (object == null) {
             return;
         }
@@ -227,16 +229,13 @@ public final class Warmer {
             }
             history.request(now, request.client(), request.isCrawler());
         }
-        // Stale responses for crawlers start no validation, so they change nothing.
-        if (response.source() != Source.STALE || !request.isCrawler()) {
-            double expired = object.expires;
-            boolean wasShared = object.isShared();
-            object.served(request.client(), response, budget, now);
-            if (Math.abs(object.expires - expired) > TOLERANCE_SECONDS
-                    || wasShared != object.isShared()
-                    || object.timer == NEVER) {
-                scheduleRefresh(object, now);
-            }
+        double expired = object.expires;
+        boolean wasShared = object.isShared();
+        object.served(request.client(), response, budget, now);
+        if (Math.abs(object.expires - expired) > TOLERANCE_SECONDS
+                || wasShared != object.isShared()
+                || object.timer == NEVER) {
+            scheduleRefresh(object, now);
         }
         if (request.role() == Request.Role.FILE && !request.isCrawler()) {
             learnFile(object, request.client());
@@ -424,6 +423,9 @@ public final class Warmer {
         if (state == State.FORBIDDEN || (state == State.ABSENT && reason == Reason.EXPIRY)) {
             return;
         }
+        if (state == State.ABSENT) {
+            object.lost(now);
+        }
         object.startFetch(reason, worth, now);
         setTimer(object, object.reserveEnd(), null);
         queued++;
@@ -463,10 +465,10 @@ public final class Warmer {
         }
         OriginBudget origin = object.origin;
         origin.running--;
-        if (response.lifetimeSeconds() > 0) {
-            origin.succeeded();
-        } else if (response.source() != Source.CACHE) {
+        if (response.lifetimeSeconds() == 0 && response.source() != Source.CACHE) {
             origin.failed(key);
+        } else if (response.source() == Source.ORIGIN) {
+            origin.succeeded();
         }
         object.endFetch(response, now);
         if (object.equals(objects.get(key))) {
@@ -482,7 +484,7 @@ public final class Warmer {
     public void fetchedByPeer(String key) {
         KnownObject object = objects.get(key);
         if (object != null) {
-            object.markWarmed();
+            object.fetchedByPeer();
         }
     }
 

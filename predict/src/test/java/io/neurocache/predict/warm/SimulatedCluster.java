@@ -31,6 +31,11 @@ final class SimulatedCluster {
     boolean isRouteOff;
 
     /**
+     * Whether a visitor's miss gets the copy of another node if its own has none, as in the edge.
+     */
+    boolean sharesCopies;
+
+    /**
      * The lifetimes of the variants 1, 2 and so on of each key; negative if it is not refreshed.
      */
     double[] otherLifetimes = {};
@@ -70,6 +75,14 @@ final class SimulatedCluster {
         boolean isMiss = nodes.get((int) (request.client() % nodes.size())).get(request, variant);
         pass(0);
         return isMiss;
+    }
+
+    /** Removes everything from all nodes. */
+    void purge() {
+        for (Node node : nodes) {
+            node.expires.clear();
+            node.warmer.purgedMany(now);
+        }
     }
 
     /** Lets time pass, and runs the timers and the ends of fetches on the way. */
@@ -124,6 +137,12 @@ final class SimulatedCluster {
                 return false;
             }
             waits++;
+            double copy = nodes.stream().mapToDouble(node -> node.fresh(key)).max().orElseThrow();
+            if (sharesCopies && !expires.containsKey(key) && copy > 0) {
+                expires.put(key, now + copy);
+                warmer.served(request, response(Source.PEER, key, variant, now), now);
+                return true;
+            }
             double start = now;
             at(
                     fill(key, variant),

@@ -85,6 +85,30 @@ class WarmerProperties {
         assertTrue(warm.waits < cold.waits * 9 / 10);
     }
 
+    @Property(tries = 10)
+    void purgesEarnAClusterNoMoreThanTheyWouldCostWithoutWarming(@ForAll long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        SimulatedCluster warm = new SimulatedCluster(3, 86_400, .25);
+        SimulatedCluster cold = new SimulatedCluster(3, 86_400, 0);
+        warm.sharesCopies = true;
+        cold.sharesCopies = true;
+        for (int i = 1; i <= 4_000; i++) {
+            String key = "/" + random.nextInt(20);
+            int client = random.nextInt(300);
+            for (SimulatedCluster cluster : List.of(warm, cold)) {
+                cluster.pass(1);
+                cluster.get(key, client);
+                if (i % 200 == 0) {
+                    cluster.purge();
+                }
+            }
+        }
+        assertTrue(warm.stats().purgeFetches() > 0);
+        assertTrue(
+                warm.stats().without().originRequests() <= cold.originRequests,
+                warm.stats() + " against " + cold.originRequests);
+    }
+
     private static void request(
             SplittableRandom random, double meanPause, SimulatedCluster... clusters) {
         double pause = random.nextExponential() * meanPause;

@@ -38,7 +38,7 @@ public final class Crawlers {
     private static boolean hasAt(CharSequence text, int at, String lowerCase) {
         int same = 0;
         while (same < lowerCase.length()
-                && at + same < text.length()
+                && at + same < Math.min(text.length(), MAX_CHARS)
                 && (text.charAt(at + same) | 0x20) == lowerCase.charAt(same)) {
             same++;
         }

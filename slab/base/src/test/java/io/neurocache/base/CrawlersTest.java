@@ -1,5 +1,6 @@
 package io.neurocache.base;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,5 +31,12 @@ class CrawlersTest {
             })
     void otherClientsAreNot(String userAgent) {
         assertFalse(Crawlers.matches(userAgent));
+    }
+
+    /** Prediction keeps only these, and must agree with the edge. */
+    @ParameterizedTest
+    @ValueSource(ints = {253, 254, 256})
+    void onlyTheFirst256CharactersCount(int padding) {
+        assertEquals(padding == 253, Crawlers.matches(" ".repeat(padding) + "bot"));
     }
 }
