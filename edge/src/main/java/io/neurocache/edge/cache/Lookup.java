@@ -297,11 +297,14 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
         exchange.describe(source, upstream);
         selected(response.head(), response.length());
-        // Of the peers whose refreshes share a fill, only the first has caused a request.
-        boolean isFree =
+        boolean isCollapsed =
                 status instanceof CacheStatus.Forwarded forwarded
-                        && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED
-                        && isRefresh();
+                        && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED;
+        if (isCollapsed) {
+            exchange.collapsed();
+        }
+        // Of the peers whose refreshes share a fill, only the first has caused a request.
+        boolean isFree = isCollapsed && isRefresh();
         Responder.send(
                 cache,
                 exchange,

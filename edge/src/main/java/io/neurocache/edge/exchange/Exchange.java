@@ -147,6 +147,9 @@ public interface Exchange {
     default void selected(
             long freshMillis, long lifetimeMillis, Supplier<SelectedVariant> variant) {}
 
+    /** Reports {@link RequestRecord#isCollapsed}. */
+    default void collapsed() {}
+
     /** Sets why the cache cannot serve the request in the record. The last call counts. */
     default void missed(MissReason reason) {}
 

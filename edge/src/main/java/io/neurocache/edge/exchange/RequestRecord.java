@@ -74,6 +74,11 @@ public interface RequestRecord {
         return 0;
     }
 
+    /** Returns whether it has shared a fill that another request started. */
+    default boolean isCollapsed() {
+        return false;
+    }
+
     /** Returns the variant that was served. It costs a lookup in the slab. */
     default SelectedVariant variant() {
         return SelectedVariant.NONE;

@@ -93,6 +93,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private String key = "";
     private long freshMillis;
     private long lifetimeMillis;
+    private boolean isCollapsed;
     private Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
     private @Nullable Listener listener;
     private long heldBytes;
@@ -462,6 +463,16 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     @Override
     public final long lifetimeMillis() {
         return lifetimeMillis;
+    }
+
+    @Override
+    public final void collapsed() {
+        isCollapsed = true;
+    }
+
+    @Override
+    public final boolean isCollapsed() {
+        return isCollapsed;
     }
 
     @Override

@@ -218,6 +218,9 @@ final class EdgeWarmer implements WarmedCache {
         Source source =
                 acceptsStale && event.outcome == Outcome.HIT ? Source.STALE : source(event.outcome);
         boolean mayPrefetch = event.route != null && event.route.mayPrefetch();
+        if (source == Source.ORIGIN && event.isCollapsed) {
+            source = Source.COLLAPSED;
+        }
         // A stale response is being validated in the background.
         long freshMillis = source == Source.STALE ? event.lifetimeMillis : event.freshMillis;
         return new Response(

@@ -62,6 +62,7 @@ final class EventRing {
 
         boolean hasReferrer;
         Outcome outcome = Outcome.HIT;
+        boolean isCollapsed;
         long freshMillis;
         long lifetimeMillis;
         long variant;

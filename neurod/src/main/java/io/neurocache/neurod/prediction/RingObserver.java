@@ -9,6 +9,7 @@ import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
@@ -143,10 +144,13 @@ public final class RingObserver implements CacheObserver {
         event.outcome = outcome;
         boolean isUrgent = !hasMissed && isWatched(event);
         boolean isHit = outcome == Outcome.HIT || outcome == Outcome.STALE;
-        if (route == null || (isHit && !isUrgent && !isSampled(event, response))) {
+        if (route == null
+                || (isHit
+                        && ((!isUrgent && !isSampled(event, response)) || neverWaits(response)))) {
             event.kind = Kind.COUNTED;
         } else {
             describe(event, route, response.request().fields(), response.visitor());
+            event.isCollapsed = response.isCollapsed();
             event.freshMillis = response.freshMillis();
             SelectedVariant variant = response.variant();
             event.variant = variant.id();
@@ -154,6 +158,12 @@ public final class RingObserver implements CacheObserver {
             event.waitedNanos = isHit ? 0 : response.firstByteNanos();
         }
         publish(event, isUrgent);
+    }
+
+    /** Such a request would not have reached the origin, so its hit has saved nothing. */
+    private static boolean neverWaits(RequestRecord response) {
+        return response.request().fields().all("Cache-Control").stream()
+                .anyMatch(value -> Tokens.lower(value).contains("only-if-cached"));
     }
 
     private boolean isSampled(Event event, RequestRecord response) {

@@ -62,6 +62,7 @@ class EdgeWarmerTest implements PredictionListener {
     private volatile boolean isOriginDown;
     private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
+    private volatile CountDownLatch heldBody = new CountDownLatch(0);
     private FakeOrigin origin;
     private VirtualEdge rig;
     private EdgeWarmer warmer;
@@ -112,7 +113,9 @@ class EdgeWarmerTest implements PredictionListener {
                             "ETag: \"1\"",
                             "Content-Length: 2",
                             "",
-                            content));
+                            content.substring(0, 1)));
+            with.await(heldBody);
+            with.send(content.substring(1));
         } else {
             with.send(FakeOrigin.lines("HTTP/1.1 304 Not Modified", fields, "ETag: \"1\"", "", ""));
         }
@@ -217,6 +220,55 @@ class EdgeWarmerTest implements PredictionListener {
         }
         assertEquals(21, warmer.stats().getFirst().without().originRequests());
         assertTrue(prefetches().size() <= 21 / 4, prefetches().size() + " prefetches");
+    }
+
+    @Test
+    void requestsThatOnlyAcceptCachedResponsesEarnNothing() throws IOException {
+        fields = "Cache-Control: max-age=2";
+        makePopular("/");
+        for (int i = 0; i < 120; i++) {
+            get("/", "Cache-Control", "only-if-cached");
+            pass(.5);
+        }
+        assertEquals(21, warmer.stats().getFirst().without().originRequests());
+        assertTrue(prefetches().size() <= 21 / 4, prefetches().size() + " prefetches");
+    }
+
+    @Test
+    void requestsThatJoinAStreamingFillEarnNothing() throws IOException {
+        heldBody = new CountDownLatch(1);
+        List<Call> calls = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            calls.add(begin(i, "/"));
+            pass(.25);
+        }
+        heldBody.countDown();
+        for (Call call : calls) {
+            assertEquals("v1", call.get().body());
+        }
+        runOnce();
+        assertEquals(1, origin.requests().size());
+        assertEquals(1, warmer.stats().getFirst().without().originRequests());
+    }
+
+    @Test
+    void validationsThatRefreshesCauseAreExtraRequests() throws IOException {
+        fields = "Cache-Control: max-age=2, stale-while-revalidate=1";
+        makePopular("/");
+        pass(4);
+        int bursts = 40;
+        for (int burst = 0; burst < bursts; burst++) {
+            for (int i = 0; i < 6; i++) {
+                get("/");
+                pass(.25);
+            }
+            pass(3.25);
+        }
+        // Without warming, each burst has one miss.
+        int requests = origin.requests().size();
+        assertTrue(requests <= (21 + bursts) * 1.25 + 1, requests + " requests");
+        assertEquals(
+                (double) requests, (double) warmer.stats().getFirst().with().originRequests(), 1);
     }
 
     @Test

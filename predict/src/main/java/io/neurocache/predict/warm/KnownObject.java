@@ -139,9 +139,14 @@ final class KnownObject {
         // A request that joins a refresh gets what that gets from a peer.
         if (source == Source.CACHE
                 || source == Source.ORIGIN
+                || source == Source.COLLAPSED
                 || (source == Source.PEER && fetch != null && !isLost)) {
             compare(response, budget, now);
         } else {
+            // Without warming, it might not have needed this validation.
+            if (source == Source.STALE && isWarmed) {
+                origin.spend();
+            }
             isWarmed = false;
         }
         isLost &= fetch != null;
@@ -193,8 +198,11 @@ final class KnownObject {
     private void compare(Response response, double budget, double now) {
         double waited = response.waitedSeconds();
         double arrival = now - waited;
-        boolean isMiss = response.source() == Source.ORIGIN;
-        boolean isCollapsed = isMiss && (fetch != null || arrival < respondedAt);
+        boolean isMiss =
+                response.source() == Source.ORIGIN || response.source() == Source.COLLAPSED;
+        boolean isCollapsed =
+                response.source() == Source.COLLAPSED
+                        || (isMiss && (fetch != null || arrival < respondedAt));
         boolean reachedOrigin = isMiss && !isCollapsed;
         // A miss before the expiry was evicted or purged, which warming does not change.
         boolean wouldReachOrigin =

@@ -31,6 +31,8 @@ public record Response(
         PEER,
         /** From the origin, also with 304 and through another node. */
         ORIGIN,
+        /** The same, but another request or a fetch had asked for it. */
+        COLLAPSED,
         /** From the origin, and not for the cache. Warming cannot avoid such a wait. */
         UNCACHEABLE
     }
