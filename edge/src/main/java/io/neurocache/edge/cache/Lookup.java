@@ -297,14 +297,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
         exchange.describe(source, upstream);
         selected(response.head(), response.length());
-        boolean isCollapsed =
-                status instanceof CacheStatus.Forwarded forwarded
-                        && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED;
-        if (isCollapsed) {
-            exchange.collapsed();
-        }
         // Of the peers whose refreshes share a fill, only the first has caused a request.
-        boolean isFree = isCollapsed && isRefresh();
+        boolean isFree = status.isCollapsed() && isRefresh();
         Responder.send(
                 cache,
                 exchange,
@@ -613,6 +607,9 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         finish(() -> {
             cache.recorder.fetched(request, result);
             filledVary = result.vary();
+            if (result.status().isCollapsed() || result.source().isCollapsed()) {
+                exchange.collapsed();
+            }
             respond(
                     result.response(),
                     result.status(),
