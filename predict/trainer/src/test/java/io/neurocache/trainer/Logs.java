@@ -1,9 +1,9 @@
 package io.neurocache.trainer;
 
 import io.neurocache.predict.trace.TraceReader;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +57,12 @@ final class Logs {
     }
 
     static Requests requests(String csv) throws IOException {
-        byte[] bytes = csv.getBytes(StandardCharsets.UTF_8);
-        return Requests.of(TraceReader.read("log.csv", new ByteArrayInputStream(bytes)));
+        Path file = Files.createTempFile("log", ".csv");
+        try {
+            Files.writeString(file, csv);
+            return Requests.of(TraceReader.readAll(List.of(file), null, _ -> {}).getFirst());
+        } finally {
+            Files.delete(file);
+        }
     }
 }

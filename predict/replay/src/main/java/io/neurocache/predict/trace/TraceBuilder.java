@@ -2,7 +2,6 @@ package io.neurocache.predict.trace;
 
 import io.neurocache.base.Check;
 import io.neurocache.predict.accesslog.LogEntry;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -90,23 +89,6 @@ public final class TraceBuilder {
     }
 
     /**
-     * Adds a request.
-     *
-     * @param atTime in seconds, or {@link Trace#NO_TIME}
-     * @param byClient the client; empty if unknown
-     * @param forKey the requested key
-     * @param bytes size of the object, or {@link #NO_SIZE}
-     */
-    public void add(long atTime, String byClient, String forKey, long bytes) {
-        add(
-                atTime,
-                byClient.getBytes(StandardCharsets.UTF_8),
-                forKey.getBytes(StandardCharsets.UTF_8),
-                bytes,
-                LogEntry.UNKNOWN);
-    }
-
-    /**
      * Describes the request that was added last.
      *
      * @param referrer the key of the page that caused it; ignored unless it was requested before
@@ -117,8 +99,16 @@ public final class TraceBuilder {
         }
     }
 
-    /** Adds a request; {@code took} is in microseconds, or {@link LogEntry#UNKNOWN}. */
-    void add(long atTime, byte[] byClient, byte[] forKey, long bytes, long took) {
+    /**
+     * Adds a request.
+     *
+     * @param atTime in seconds, or {@link Trace#NO_TIME}
+     * @param byClient the client; empty if unknown
+     * @param forKey the requested key
+     * @param bytes size of the object, or {@link #NO_SIZE}
+     * @param took in microseconds, or {@link LogEntry#UNKNOWN}
+     */
+    public void add(long atTime, byte[] byClient, byte[] forKey, long bytes, long took) {
         isLastKept = halvings == 0 || isSampled(StringTable.hash(forKey));
         if (!isLastKept) {
             removedRequests++;

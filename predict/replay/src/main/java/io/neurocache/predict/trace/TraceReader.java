@@ -3,7 +3,6 @@ package io.neurocache.predict.trace;
 import io.neurocache.predict.accesslog.LogFormat;
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,32 +40,6 @@ public final class TraceReader {
     private TraceReader(@Nullable String notation, Consumer<String> progress) {
         this.notation = notation;
         this.progress = progress;
-    }
-
-    /**
-     * Reads a file completely.
-     *
-     * @throws TraceException if it has none of the supported formats, or contains an invalid line
-     * @throws IOException if it cannot be read
-     */
-    public static Trace read(Path file) throws IOException {
-
-        try (TraceFile source = TraceFile.open(file)) {
-            return read(nameOf(file), source.in());
-        }
-    }
-
-    /** Reads a stream to its end, like {@link #read(Path)}; the caller closes it. */
-    public static Trace read(String fileName, InputStream stream) throws IOException {
-        BufferedInputStream in = new BufferedInputStream(TraceFile.unzipped(stream), 1 << 16);
-        TraceBuilder trace = new TraceBuilder(baseName(fileName));
-        List<String> head = head(in);
-        if (isCsv(head)) {
-            new CsvTrace(fileName, in).readInto(trace);
-        } else {
-            new AccessLog(fileName, in, format(fileName, head), trace).read(() -> {});
-        }
-        return trace.build();
     }
 
     /**

@@ -2,7 +2,7 @@
  * Request traces: which objects were requested, by whom and when, and how large they are.
  *
  * <pre>{@code
- * Trace trace = TraceReader.read(Path.of("access.log.gz"));
+ * Trace trace = TraceReader.readAll(List.of(file), null, _ -> {}).getFirst();
  * for (int i = 0; i < trace.requests(); i++) {
  *     int key = trace.key(i);
  *     System.out.println(trace.time(i) + " " + trace.keyName(key) + " " + trace.size(key));

@@ -46,7 +46,7 @@ final class AdversarialLoad {
                     }
                 }
             }
-            made.add(Trace.NO_TIME, "", universe.keyName(key), TraceBuilder.NO_SIZE);
+            SyntheticRequests.add(made, universe.keyName(key), TraceBuilder.NO_SIZE);
             hits += victim.request(key) ? 1 : 0;
             referenceHits += reference.request(key) ? 1 : 0;
         }
@@ -61,7 +61,7 @@ final class AdversarialLoad {
     private static Trace universe(int keys) {
         TraceBuilder all = new TraceBuilder("universe");
         for (int key = 0; key < keys; key++) {
-            all.add(Trace.NO_TIME, "", "key" + key, TraceBuilder.NO_SIZE);
+            SyntheticRequests.add(all, "key" + key, TraceBuilder.NO_SIZE);
         }
         return all.build();
     }

@@ -1,5 +1,8 @@
 package io.neurocache.predict.replay;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.predict.accesslog.LogEntry;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceBuilder;
 import java.util.SplittableRandom;
@@ -137,7 +140,7 @@ final class SyntheticRequests {
         boolean small = (i / (2 * PHASE) % 2 == 0) == (random.nextInt(5) > 0);
         int key = rank();
         String name = small ? "small" : "large";
-        trace.add(Trace.NO_TIME, "", name + key, small ? SMALL_BYTES : LARGE_BYTES);
+        add(trace, name + key, small ? SMALL_BYTES : LARGE_BYTES);
     }
 
     private void onceOrPopular(boolean once) {
@@ -162,6 +165,11 @@ final class SyntheticRequests {
     }
 
     private void add(String name, long number) {
-        trace.add(Trace.NO_TIME, "", name + number, TraceBuilder.NO_SIZE);
+        add(trace, name + number, TraceBuilder.NO_SIZE);
+    }
+
+    /** Adds a request without time and client. */
+    static void add(TraceBuilder to, String key, long bytes) {
+        to.add(Trace.NO_TIME, new byte[0], key.getBytes(UTF_8), bytes, LogEntry.UNKNOWN);
     }
 }

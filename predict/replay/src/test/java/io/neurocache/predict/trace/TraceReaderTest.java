@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.predict.accesslog.LogEntry;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -20,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TraceReaderTest {
+    @TempDir Path files;
+
     private static final String LOG =
             "192.0.2.1 - - [01/Aug/1995:00:00:01 -0400] \"GET /a HTTP/1.0\" 200 10\n"
                     + "192.0.2.2 - - [01/Aug/1995:00:00:02 -0400] \"GET /a HTTP/1.0\" 304 0\n"
@@ -121,7 +123,7 @@ class TraceReaderTest {
             gzip.write(LOG.getBytes(StandardCharsets.UTF_8));
         }
         Files.write(file, packed.toByteArray());
-        Trace trace = TraceReader.read(file);
+        Trace trace = read(file);
         assertEquals(2, trace.requests());
         assertEquals("day", trace.name());
     }
@@ -172,14 +174,17 @@ class TraceReaderTest {
         assertTrue(e.toString().contains(":" + line + ": "), e.toString());
     }
 
-    private static Trace read(String text) throws IOException {
-        return TraceReader.read(
-                "some.csv", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    private Trace read(String text) throws IOException {
+        return read(Files.writeString(files.resolve("some.csv"), text));
+    }
+
+    private static Trace read(Path file) throws IOException {
+        return TraceReader.readAll(List.of(file), null, _ -> {}).getFirst();
     }
 
     @Test
     void directoryIsAnError(@TempDir Path folder) {
-        IOException error = assertThrows(IOException.class, () -> TraceReader.read(folder));
+        IOException error = assertThrows(IOException.class, () -> read(folder));
         assertEquals(folder + " is a directory; name the files in it", error.getMessage());
     }
 
