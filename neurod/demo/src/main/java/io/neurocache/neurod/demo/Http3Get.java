@@ -108,16 +108,22 @@ public final class Http3Get {
                         .channel(NioDatagramChannel.class)
                         .handler(quic(uri.getHost(), uri.getPort()));
         Channel socket = datagrams.bind(0).sync().channel();
-        QuicChannel connection =
-                await(
-                        QuicChannel.newBootstrap(socket)
-                                .handler(new Http3ClientConnectionHandler())
-                                .remoteAddress(edge)
-                                .connect());
         try {
-            return get(uri, connection);
+            QuicChannel connection =
+                    await(
+                            QuicChannel.newBootstrap(socket)
+                                    .handler(new Http3ClientConnectionHandler())
+                                    .remoteAddress(edge)
+                                    .connect());
+            try {
+                return get(uri, connection);
+            } finally {
+                connection.close().await(1, TimeUnit.SECONDS);
+            }
         } finally {
-            connection.close().await(1, TimeUnit.SECONDS);
+            // An event loop that shuts down may not free the buffers of a socket that is still
+            // open.
+            socket.close().await(1, TimeUnit.SECONDS);
         }
     }
 

@@ -54,6 +54,9 @@ final class Http3GetIT {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private int port;
 
+    @SuppressWarnings("NullAway.Init") // by startServer
+    private Channel channel;
+
     @BeforeAll
     void startServer(@TempDir Path folder) throws Exception {
         ChannelHandler codec =
@@ -67,7 +70,7 @@ final class Http3GetIT {
                         .handler(new Http3ServerConnectionHandler(new Streams()))
                         .build();
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        Channel channel =
+        channel =
                 new Bootstrap()
                         .group(group)
                         .channel(NioDatagramChannel.class)
@@ -80,6 +83,7 @@ final class Http3GetIT {
 
     @AfterAll
     void stop() {
+        channel.close().syncUninterruptibly();
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
