@@ -303,17 +303,25 @@ final class NodeLife implements Edges {
                                         traffic.putAgainIfExcused(id);
                                     }));
         }
+        awaitRelease(members, REQUEST_SECONDS);
+        // The other nodes have no leader, and there a PUT takes two timeouts to fail.
+        awaitRelease(List.copyOf(edges.keySet()), 2 * REQUEST_SECONDS);
+        traffic.checkUploads();
+    }
+
+    private void awaitRelease(List<Integer> ids, int seconds) {
         life.await(
                 "requests hold on to something",
-                REQUEST_SECONDS,
+                seconds,
                 () ->
-                        edges.values().stream()
+                        ids.stream()
+                                .map(edges::get)
+                                .filter(Objects::nonNull)
                                 .allMatch(edge ->
                                         edge.core()
                                                 .inspector()
                                                 .inUse()
                                                 .equals(CacheInspector.InUse.NOTHING)));
-        traffic.checkUploads();
     }
 
     /** Repeats a request until it reports success. */
