@@ -127,7 +127,7 @@
     <surefire.printSummary>false</surefire.printSummary>
     <failsafe.printSummary>false</failsafe.printSummary>
     <!-- Classes of integration tests that run at once. -->
-    <integration.classes>3</integration.classes>
+    <integration.classes>5</integration.classes>
   </properties>
 
   <dependencyManagement>
@@ -659,6 +659,7 @@
         <excluded.tests>none</excluded.tests>
         <excludedGroups />
         <integration.jit />
+        <integration.classes>3</integration.classes>
         <skipBrowserTests>false</skipBrowserTests>
       </properties>
     </profile>

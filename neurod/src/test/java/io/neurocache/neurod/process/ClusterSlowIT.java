@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Acknowledged writes survive crashes, in a cluster and on a single node. */
 @Order(3)
-class ClusterIT {
+class ClusterSlowIT {
     private static final int NODES = 3;
     private static final int WRITES = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

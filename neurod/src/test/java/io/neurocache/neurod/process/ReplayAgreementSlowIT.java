@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the same requests to a node and to {@code neurod replay}. */
-class ReplayAgreementIT {
+class ReplayAgreementSlowIT {
     private static final int REQUESTS = 1_500;
     private static final int OBJECTS = 350;
 
@@ -42,8 +42,8 @@ class ReplayAgreementIT {
                 IntStream.range(0, REQUESTS)
                         .map(i -> i < 2 ? TOO_LARGE : random.nextInt(OBJECTS))
                         .toArray();
-        long allBytes = IntStream.of(keys).mapToLong(ReplayAgreementIT::size).sum();
-        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ReplayAgreementIT::respond));
+        long allBytes = IntStream.of(keys).mapToLong(ReplayAgreementSlowIT::size).sum();
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ReplayAgreementSlowIT::respond));
                 NeurodProcess node =
                         NeurodProcess.start(
                                 folder.resolve("data"),

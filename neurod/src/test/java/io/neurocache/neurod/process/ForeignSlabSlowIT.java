@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A slab whose objects have the log indexes of another cluster must not be used. */
-class ForeignSlabIT {
+class ForeignSlabSlowIT {
     @TempDir Path folder;
 
     @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the log says while a cluster is founded node by node. */
-class ElectionLogIT {
+class ElectionLogSlowIT {
     @TempDir Path folder;
 
     @Test

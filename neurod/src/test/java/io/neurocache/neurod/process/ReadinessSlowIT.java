@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /health} is 200 while a node can serve its sites with the cluster's configuration. */
-class ReadinessIT {
+class ReadinessSlowIT {
     private static final String SITES_ARE_SERVED = "sites are served on";
 
     @TempDir Path folder;
