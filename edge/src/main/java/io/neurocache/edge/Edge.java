@@ -324,6 +324,12 @@ public final class Edge extends EdgeCore {
         return Objects.requireNonNull(certificates, "the edge is not listening yet");
     }
 
+    /** Makes clients leave after their next response; see {@link HttpServer#announceDrain}. */
+    public void announceDrain() {
+        server().announceDrain();
+        siteServers.forEach(each -> each.server.announceDrain());
+    }
+
     /**
      * Stops accepting connections and requests, and waits for those in progress.
      *

@@ -1,5 +1,7 @@
 package io.neurocache.neurod;
 
+import io.neurocache.edge.exchange.Outcome;
+import java.util.function.LongSupplier;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
@@ -34,8 +36,9 @@ import org.slf4j.LoggerFactory;
  *                all or nothing
  *   every hour   renew development certificates that expire soon, read certificate files again
  *   every 10 s   release unused heap, save what eviction has learned
- *   SIGTERM      /health returns 503 -> wait drain-delay -> stop accepting -> finish requests in
- *                flight, at most 30 s -> {@link Node#close} -> exit 0
+ *   SIGTERM      /health returns 503, responses have Connection: close -> {@link DrainDelay} ->
+ *                stop accepting -> finish requests in flight, at most 30 s -> {@link Node#close}
+ *                -> exit 0
  *                during startup: exit 0 immediately; the next start recovers as after a crash
  *   Raft fails   the same shutdown without drain-delay -> exit 1
  * </pre>
@@ -53,6 +56,10 @@ public final class Daemon {
     /** Time limit for requests in flight during shutdown. */
     static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
+    /** What systemd should allow for {@link Node#close}, which flushes the slab. */
+    private static final Duration CLOSE_TIME = Duration.ofSeconds(60);
+
+    private static final Duration DRAIN_POLL = Duration.ofMillis(100);
     private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
     private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(10);
 
@@ -60,6 +67,7 @@ public final class Daemon {
     private final Starter starter;
     private final Clock clock;
     private final SecureRandom random;
+    private final Systemd systemd = Systemd.ofEnvironment();
 
     /** Holds at most one request of each kind, since a pending one covers later ones. */
     private final BlockingQueue<Request> requests =
@@ -156,6 +164,7 @@ public final class Daemon {
                 reloader.openIfConfigured();
                 hasStarted = true;
                 announceReady(node, reloader, data);
+systemd.ready(status(reloader));
                 serve(node, reloader);
                 stop(node);
             }
@@ -214,6 +223,11 @@ public final class Daemon {
         }
     }
 
+    /** A node that waits for its cluster is ready, too: the others may start much later. */
+    private static String status(Reloader reloader) {
+        return reloader.isOpen() ? "serving" : "waiting for the configuration of the cluster";
+    }
+
     private void serve(Node node, Reloader reloader) throws StartException, InterruptedException {
         HeapTrim heap = new HeapTrim();
         long renewedNanos = System.nanoTime();
@@ -232,12 +246,17 @@ public final class Daemon {
                 }
                 reloader.update();
                 if (request == Request.RELOAD || node.operators.reloads().take()) {
-                    reloader.reload();
+systemd.reloading();
+reloader.reload();
+systemd.ready(status(reloader));
                 } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();
                     reloader.renew();
-                }
-                reloader.openIfConfigured();
+}
+if (!reloader.isOpen()) {
+reloader.openIfConfigured();
+systemd.ready(status(reloader));
+}
             } catch (RuntimeException | Error e) {
                 // None of these tasks is a reason to stop a node that serves.
                 LOG.error("internal error in a maintenance task, the node keeps running", e);
@@ -252,10 +271,15 @@ public final class Daemon {
         } else {
             LOG.error("stopping because Raft failed: {}", reason);
         }
+        LongSupplier visits = () -> node.edge.traffic().total().requests(Outcome.OF_VISITORS);
+        DrainDelay delay =
+                new DrainDelay(
+                        reason == null ? settings.drainDelay() : Duration.ZERO, visits.getAsLong());
+        systemd.stopping(delay.atMost().plus(DRAIN_TIMEOUT).plus(CLOSE_TIME));
         node.announceStop();
-        if (reason == null) {
-            // Gives load balancers time to see /health fail and send clients elsewhere.
-            Thread.sleep(settings.drainDelay());
+        long startNanos = System.nanoTime();
+        while (!delay.isOver(Duration.ofNanos(System.nanoTime() - startNanos), visits.getAsLong())) {
+            Thread.sleep(DRAIN_POLL);
         }
         if (!node.edge.drain(DRAIN_TIMEOUT)) {
             LOG.warn(

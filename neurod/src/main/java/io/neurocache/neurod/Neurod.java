@@ -41,6 +41,11 @@ public final class Neurod {
     /** Runs neurod and exits with its exit code. */
     @SuppressWarnings("SystemExitOutsideMain") // This is the main class; lambdas end here too.
     public static void main(String[] args) {
+        if (!List.of(args).contains("--check-config")) {
+            // Until the daemon handles them: reading the configuration takes a while.
+            Signals.handle("TERM", () -> Runtime.getRuntime().halt(ExitCode.OK));
+            Signals.handle("HUP", () -> {});
+        }
         Neurod program = new Neurod(System.out, System.err, Node::new);
         System.exit(program.run(List.of(args), System.getenv()));
     }

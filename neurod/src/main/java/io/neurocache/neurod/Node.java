@@ -375,8 +375,12 @@ final class Node implements AutoCloseable {
                 : "";
     }
 
-    /** Makes {@code /health} return 503 from now on. Everything else keeps working. */
+    /**
+     * Makes {@code /health} return 503, and clients close their connections. Everything else keeps
+     * working.
+     */
     void announceStop() {
+        edge.announceDrain();
         operators.draining();
         events.bus().endReaders();
         membership.announceShutdown();

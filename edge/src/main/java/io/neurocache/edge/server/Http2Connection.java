@@ -129,6 +129,21 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     private void opened(Http2StreamChannel stream) {
         stream.config().setOption(Http2StreamChannelOption.AUTO_STREAM_FLOW_CONTROL, false);
         stream.pipeline().addLast(new Http2RequestStream(stream, this));
+        if (serverContext.drainAnnounced()) {
+            announceDrain();
+        }
+    }
+
+    /**
+     * Sends a GOAWAY that rejects no stream (RFC 9113 §6.8). It waits for the first request:
+     * otherwise a client that can reach only this server could never send one.
+     */
+    private void announceDrain() {
+        if (codec.connection().remote().lastStreamCreated() > 0
+                && !codec.connection().goAwaySent()) {
+            var goAway = new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR);
+            Futures.ignored(channel.writeAndFlush(goAway.setExtraStreamIds(Integer.MAX_VALUE)));
+        }
     }
 
     /** Called for each DATA frame of a response. */
@@ -260,8 +275,11 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ServerContext.Drain.EVENT) {
-            // The codec sends GOAWAY and waits for open streams to finish.
+        if (event == ServerContext.Drain.ANNOUNCED) {
+            announceDrain();
+        } else if (event == ServerContext.Drain.EVENT) {
+            // This GOAWAY names the last stream. The codec waits for open streams to finish.
+            Futures.ignored(ctx.write(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR)));
             Futures.ignored(ctx.close());
         }
         ctx.fireUserEventTriggered(event);

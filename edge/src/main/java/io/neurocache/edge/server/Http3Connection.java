@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class Http3Connection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http3Connection.class);
     private static final int STREAM_ID_STEP = 4;
+    private static final long MAX_STREAM_ID = (1L << 62) - STREAM_ID_STEP;
 
     /** How long to wait after GOAWAY for requests that were already in flight. */
     private static final long GOAWAY_GRACE_MILLIS = 100;
@@ -50,6 +51,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
     private int activeStreams;
+    private boolean hasSentGoAway;
     private boolean draining;
 
     private Http3Connection(ServerContext serverContext, QuicChannel channel) {
@@ -102,6 +104,24 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     credit.closed(stream.streamId());
                 });
         stream.pipeline().addLast(new Http3RequestStream(streams, stream, buffers));
+        if (serverContext.drainAnnounced()) {
+            announceDrain();
+        }
+    }
+
+    /** Sends a GOAWAY that rejects no request (RFC 9114 §5.2), after the first one as in HTTP/2. */
+    private void announceDrain() {
+        if (nextStreamId > 0 && !hasSentGoAway) {
+            goAway(MAX_STREAM_ID);
+        }
+    }
+
+    private void goAway(long firstRejected) {
+        QuicStreamChannel control = Http3.getLocalControlStream(channel);
+        if (control != null) {
+            hasSentGoAway = true;
+            Futures.ignored(control.writeAndFlush(new DefaultHttp3GoAwayFrame(firstRejected)));
+        }
     }
 
     private void countControlFrame() {
@@ -170,7 +190,9 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ServerContext.Drain.EVENT && !draining) {
+        if (event == ServerContext.Drain.ANNOUNCED) {
+announceDrain();
+} else if (event == ServerContext.Drain.EVENT && !draining) {
             startDraining();
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
             // Netty would keep the channel open until the idle timeout.
@@ -185,11 +207,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         if (!channel.isActive()) {
             Futures.ignored(channel.close());
             return;
-        }
-        QuicStreamChannel control = Http3.getLocalControlStream(channel);
-        if (control != null) {
-            Futures.ignored(control.writeAndFlush(new DefaultHttp3GoAwayFrame(nextStreamId)));
-        }
+}
+goAway(nextStreamId);
         var _ =
                 channel.eventLoop()
                         .schedule(

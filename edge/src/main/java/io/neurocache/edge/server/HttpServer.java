@@ -237,12 +237,21 @@ public final class HttpServer implements AutoCloseable {
         return awaitDrained(deadline);
     }
 
+    /**
+     * Sends {@code Connection: close} or GOAWAY on all present and future connections, so that
+     * clients leave by themselves. It closes no idle connection, because a request may be on its
+     * way, and it keeps accepting new ones.
+     */
+    public void announceDrain() {
+        serverContext.announceDrain();
+        signal(ServerContext.Drain.ANNOUNCED);
+    }
+
     /** Stops accepting connections and requests, without waiting for those in progress. */
     public void startDraining() {
         serverContext.startDraining();
         tcp.close().awaitUninterruptibly();
-        tcpConnections.forEach(HttpServer::announceDrain);
-        quicConnections.forEach(HttpServer::announceDrain);
+        signal(ServerContext.Drain.EVENT);
     }
 
     /** Waits for the requests in progress. Returns whether they finished before the deadline. */
@@ -251,8 +260,9 @@ public final class HttpServer implements AutoCloseable {
         return awaitClosed(tcpConnections, endNanos) && awaitClosed(quicConnections, endNanos);
     }
 
-    private static void announceDrain(Channel channel) {
-        channel.pipeline().fireUserEventTriggered(ServerContext.Drain.EVENT);
+    private void signal(ServerContext.Drain event) {
+        tcpConnections.forEach(each -> each.pipeline().fireUserEventTriggered(event));
+        quicConnections.forEach(each -> each.pipeline().fireUserEventTriggered(event));
     }
 
     private static boolean awaitClosed(ChannelGroup connections, long endNanos) {

@@ -36,8 +36,11 @@ final class ServerContext {
     /** Represents a request whose header section could not be read. */
     static final RequestHead UNKNOWN_REQUEST = new RequestHead("", "", "", "", Fields.EMPTY);
 
-    /** A user event that signals a connection to finish its requests and accept no new ones. */
+    /** The user events by which a connection learns that the server stops. */
     enum Drain {
+        /** The client should use another connection, but its requests are still served. */
+        ANNOUNCED,
+        /** The connection finishes its requests and accepts no new ones. */
         EVENT
     }
 
@@ -51,6 +54,7 @@ final class ServerContext {
             new IdentityHashMap<>();
     private final List<Future<?>> ticks = new ArrayList<>();
     private volatile @Nullable String altSvc;
+    private volatile boolean drainAnnounced;
     private volatile boolean draining;
     private volatile @Nullable TlsContexts tls;
 
@@ -154,7 +158,17 @@ final class ServerContext {
         return draining;
     }
 
+    /** Returns whether clients should not reuse their connections. */
+    boolean drainAnnounced() {
+        return drainAnnounced;
+    }
+
+    void announceDrain() {
+        drainAnnounced = true;
+    }
+
     void startDraining() {
+        drainAnnounced = true;
         draining = true;
     }
 

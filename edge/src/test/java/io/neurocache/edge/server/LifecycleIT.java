@@ -125,6 +125,41 @@ final class LifecycleIT {
     }
 
     @Test
+    void anAnnouncedDrainServesIdleAndNewConnectionsOnceMore() throws Exception {
+        try (TestServer server = TestServer.plain();
+                RawClient idle = server.connect()) {
+            idle.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n").readUntil(" /x");
+            server.server.announceDrain();
+            try (RawClient later = server.connect()) {
+                for (RawClient client : List.of(later, idle)) {
+                    String response = client.send("GET /y HTTP/1.1\r\nHost: a\r\n\r\n").readToEnd();
+                    assertTrue(response.contains("Connection: close"), response);
+                    assertTrue(response.endsWith(" /y"), response);
+                }
+            }
+        }
+    }
+
+    @Test
+    void anAnnouncedDrainServesHttp2RequestsThatCrossItsGoAway() throws Exception {
+        String[] request = {":method", "GET", ":scheme", "http", ":path", "/x", ":authority", "a"};
+        try (TestServer server = TestServer.plain();
+                Http2Frames idle = Http2Frames.connect(server.server.address())) {
+            idle.headers(1, true, request).await(Http2Frames.DATA);
+            server.server.announceDrain();
+            assertEquals(Integer.MAX_VALUE, idle.await(Http2Frames.GOAWAY).payload().getInt(0));
+            assertEquals(3, idle.headers(3, true, request).await(Http2Frames.HEADERS).stream());
+
+            try (Http2Frames later = Http2Frames.connect(server.server.address())) {
+                later.headers(1, true, request).await(Http2Frames.GOAWAY);
+                assertTrue(later.await(Http2Frames.DATA).text().endsWith(" /x"));
+            }
+            server.server.startDraining();
+            assertEquals(3, idle.await(Http2Frames.GOAWAY).payload().getInt(0));
+        }
+    }
+
+    @Test
     void drainReturnsAtItsDeadline() throws Exception {
         try (TestServer server = TestServer.plain();
                 RawClient busy = server.connect()) {

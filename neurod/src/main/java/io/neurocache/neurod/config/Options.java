@@ -199,8 +199,8 @@ public final class Options {
                 names = "--drain-delay",
                 paramLabel = "DURATION",
                 description =
-                        "On shutdown, how long /health returns 503 before the node stops accepting"
-                                + " connections, 0s to 10m. Default: 0s on loopback, else 5s.")
+                        "On shutdown, how long no visitor must have come before the node stops"
+ + " listening, 0s to 10m. Default: 0s on loopback, else 7s.")
         Value drainDelay = Value.NONE;
     }
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param originsFile the file with sites and routes, which SIGHUP reloads; null if no file is
  *     configured
  * @param origins the contents of that file
- * @param drainDelay how long a stopping node keeps accepting connections
+ * @param drainDelay how long a stopping node keeps listening after the last visitor's request
  * @param log the log settings
  * @param accessLog where the access log is written; empty if it is off
  */

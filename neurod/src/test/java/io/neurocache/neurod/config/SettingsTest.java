@@ -262,7 +262,7 @@ final class SettingsTest {
     @Test
     void aPublicNodeHasADrainDelayByDefault() throws Exception {
         flag("--edge-listen", "0.0.0.0:80");
-        assertEquals(Duration.ofSeconds(5), read().drainDelay());
+        assertEquals(Duration.ofSeconds(7), read().drainDelay());
 
         flag("--drain-delay", "0s");
         assertEquals(Duration.ZERO, read().drainDelay());

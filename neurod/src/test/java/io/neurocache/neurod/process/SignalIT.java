@@ -1,5 +1,6 @@
 package io.neurocache.neurod.process;
 
+import io.neurocache.neurod.NotifySocket;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -62,7 +63,7 @@ class SignalIT {
     @Test
     void sigtermCompletesResponsesInProgress() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(this::respond));
-                NeurodProcess node = start(origin, "--drain-delay", "1s");
+                NeurodProcess node = start(origin, List.of(), "--drain-delay", "1s");
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             assertEquals(201, node.put("/cache/hit", BODY).statusCode());
             List<Future<HttpResponse<byte[]>>> slow = new ArrayList<>();
@@ -100,11 +101,15 @@ class SignalIT {
         }
     }
 
-    private NeurodProcess start(FakeOrigin origin, String... options) throws IOException {
+    private NeurodProcess start(FakeOrigin origin, List<String> prefix, String... options) throws IOException {
         List<String> all = new ArrayList<>(List.of("--slab-size", "64m", "--origins"));
         all.add(NeurodProcess.origins(folder, origin.address()).toString());
         all.addAll(Arrays.asList(options));
-        return NeurodProcess.start(folder.resolve("data"), all.toArray(String[]::new));
+        all.addAll(List.of("--edge-listen", "127.0.0.1:0", "--raft-listen", "127.0.0.1:0"));
+        all.addAll(List.of("--data-dir", folder.resolve("data").toString()));
+        NeurodProcess node = NeurodProcess.launchWith(prefix, all.toArray(String[]::new));
+        node.awaitReady();
+        return node;
     }
 
     private void respond(Conversation.Request request, Conversation with)
@@ -159,12 +164,14 @@ class SignalIT {
 
     @Test
     void sighupAppliesAValidFileAndRejectsAnInvalidOne() throws Exception {
-        String head = "Cache-Control: max-age=600\r\nContent-Length: 3\r\n\r\n";
+        String socket = folder.resolve("notify").toString();
+String head = "Cache-Control: max-age=600\r\nContent-Length: 3\r\n\r\n";
         try (FakeOrigin one =
                         FakeOrigin.start(FakeOrigin.always("HTTP/1.1 200 OK\r\n" + head + "one"));
                 FakeOrigin two =
                         FakeOrigin.start(FakeOrigin.always("HTTP/1.1 200 OK\r\n" + head + "two"));
-                NeurodProcess node = start(one)) {
+                NotifySocket systemd = new NotifySocket(socket);
+                NeurodProcess node = start(one, List.of("env", "NOTIFY_SOCKET=" + socket))) {
             assertEquals("one", text(node, "/a"));
             Path file = NeurodProcess.origins(folder, two.address());
             node.signal("HUP");
@@ -197,6 +204,10 @@ class SignalIT {
             assertEquals(200, node.send("POST", "/admin/reload", new byte[0]).statusCode());
             assertEquals("two", text(node, "/e"));
             assertEquals(0, node.stop());
+            List<String> states = systemd.messages();
+            assertEquals("READY=1\nSTATUS=serving", states.getFirst());
+            assertTrue(states.get(1).startsWith("RELOADING=1\nMONOTONIC_USEC="), states::toString);
+            assertEquals(states.getFirst(), states.get(2));
         }
     }
 

@@ -211,6 +211,21 @@ class PeerFailuresSlowIT {
     }
 
     @Test
+    void aPeerThatAnnouncesItsDrainStillServesEachCall() {
+        try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));
+                TestPeer peer = new TestPeer()) {
+            peer.server.announceDrain();
+            PeerRig.await(
+                    "GOAWAY on two connections",
+                    () -> {
+                        PeerFetch fetch = rig.fetch(peer.address()).get("/bytes/1").await();
+                        assertEquals(200, fetch.status(), fetch::toString);
+                        return rig.pool().counters().connects.sum() > 2;
+                    });
+        }
+    }
+
+    @Test
     void reconnectsToARestartedPeer() {
         try (PeerRig rig = PeerRig.with(withSilenceTimeout(Duration.ofSeconds(1)));
                 TestPeer killed = new TestPeer();

@@ -1,0 +1,100 @@
+package io.neurocache.neurod;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.base.InvariantViolation;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the state of the daemon to systemd, as in sd_notify(3). It calls the C library, because
+ * the JDK's Unix sockets cannot send datagrams. Stateless; safe from any thread.
+ *
+ * @param socket the value of {@code NOTIFY_SOCKET}: a path, or an abstract name after {@code @}.
+ *     Empty if systemd expects no messages
+ */
+record Systemd(String socket) {
+    private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
+
+    // The numbers of Linux.
+    private static final short AF_UNIX = 1;
+    private static final int SOCK_DGRAM = 2;
+    private static final int SOCK_NONBLOCK = 0x800;
+
+    static Systemd ofEnvironment() {
+        return new Systemd(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
+    }
+
+    /** Ends a start or a reload, and sets the line that {@code systemctl status} shows. */
+    void ready(String status) {
+        send("READY=1\nSTATUS=" + status);
+    }
+
+    /** Reports a reload, which lasts until {@link #ready}. */
+    void reloading() {
+        send("RELOADING=1\nMONOTONIC_USEC=" + System.nanoTime() / 1_000);
+    }
+
+    /** Reports the shutdown, and how long it may take whatever {@code TimeoutStopSec} is. */
+    void stopping(Duration atMost) {
+        send("STOPPING=1\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=" + atMost.toMillis() * 1_000);
+    }
+
+    private void send(String message) {
+        if (socket.isEmpty()) {
+            return;
+        }
+        byte[] name = socket.replaceFirst("^@", "\0").getBytes(UTF_8);
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment address = arena.allocate(Short.BYTES + (long) name.length, Short.BYTES);
+            address.set(JAVA_SHORT, 0, AF_UNIX);
+            address.asSlice(Short.BYTES).copyFrom(MemorySegment.ofArray(name));
+            if (!sendTo(address, arena.allocateFrom(JAVA_BYTE, message.getBytes(UTF_8)))) {
+                LOG.warn("cannot notify systemd at {} (NOTIFY_SOCKET)", socket);
+            }
+        }
+    }
+
+    private static boolean sendTo(MemorySegment address, MemorySegment text) {
+        MethodHandle open = function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+        MethodHandle send =
+                function(
+                        "sendto", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS,
+                        JAVA_INT);
+        MethodHandle close = function("close", JAVA_INT, JAVA_INT);
+        try {
+            int descriptor = (int) open.invokeExact((int) AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+            if (descriptor < 0) {
+                return false;
+            }
+            int length = (int) address.byteSize();
+            long sent = (long) send.invokeExact(descriptor, text, text.byteSize(), 0, address, length);
+            return (int) close.invokeExact(descriptor) == 0 && sent >= 0;
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            // The signature of the handles declares Throwable, but C functions throw nothing.
+            throw new InvariantViolation("a C function threw " + e);
+        }
+    }
+
+    // This class has to call C; the signatures are those of POSIX.
+    @SuppressWarnings("restricted")
+    private static MethodHandle function(String name, MemoryLayout result, MemoryLayout... args) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, args));
+    }
+}
