@@ -1,11 +1,10 @@
 package io.neurocache.neurod;
 
-import io.neurocache.edge.exchange.Outcome;
-import java.util.function.LongSupplier;
 import io.neurocache.base.Version;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.config.Origins;
@@ -19,6 +18,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,7 +164,7 @@ public final class Daemon {
                 reloader.openIfConfigured();
                 hasStarted = true;
                 announceReady(node, reloader, data);
-systemd.ready(status(reloader));
+                systemd.ready(status(reloader));
                 serve(node, reloader);
                 stop(node);
             }
@@ -246,17 +246,17 @@ systemd.ready(status(reloader));
                 }
                 reloader.update();
                 if (request == Request.RELOAD || node.operators.reloads().take()) {
-systemd.reloading();
-reloader.reload();
-systemd.ready(status(reloader));
+                    systemd.reloading();
+                    reloader.reload();
+                    systemd.ready(status(reloader));
                 } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();
                     reloader.renew();
-}
-if (!reloader.isOpen()) {
-reloader.openIfConfigured();
-systemd.ready(status(reloader));
-}
+                }
+                if (!reloader.isOpen()) {
+                    reloader.openIfConfigured();
+                    systemd.ready(status(reloader));
+                }
             } catch (RuntimeException | Error e) {
                 // None of these tasks is a reason to stop a node that serves.
                 LOG.error("internal error in a maintenance task, the node keeps running", e);
@@ -278,7 +278,8 @@ systemd.ready(status(reloader));
         systemd.stopping(delay.atMost().plus(DRAIN_TIMEOUT).plus(CLOSE_TIME));
         node.announceStop();
         long startNanos = System.nanoTime();
-        while (!delay.isOver(Duration.ofNanos(System.nanoTime() - startNanos), visits.getAsLong())) {
+        while (!delay.isOver(
+                Duration.ofNanos(System.nanoTime() - startNanos), visits.getAsLong())) {
             Thread.sleep(DRAIN_POLL);
         }
         if (!node.edge.drain(DRAIN_TIMEOUT)) {

@@ -17,10 +17,14 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -71,6 +75,7 @@ public final class DataDirectory implements AutoCloseable {
             FileChannel lockChannel = lock(path);
             try {
                 checkVersion(path);
+                repairModes(path);
             } catch (IOException | StartException e) {
                 lockChannel.close();
                 throw e;
@@ -175,8 +180,9 @@ public final class DataDirectory implements AutoCloseable {
                         "stop that process, or use a different --data-dir or --id");
             }
             byte[] owner = (ProcessHandle.current().pid() + "\n").getBytes(US_ASCII);
-            channel.truncate(0);
+            // In this order, because a full disk might not grant the file a new block.
             channel.write(ByteBuffer.wrap(owner), 0);
+            channel.truncate(owner.length);
             return channel;
         } catch (IOException | StartException e) {
             channel.close();
@@ -213,6 +219,42 @@ public final class DataDirectory implements AutoCloseable {
                             path, version, VERSION, file),
                     "run the neurod version that created it, or choose another directory with"
                             + " --data-dir");
+        }
+    }
+
+    /**
+     * Undoes what Kubernetes does to a volume at each mount: {@code fsGroup} lets the group read
+     * and write all files. The group keeps the right to read those that all users may read.
+     */
+    private static void repairModes(Path path) throws IOException {
+        UserPrincipal user = Files.getOwner(path.resolve(LOCK_FILE));
+        Files.walkFileTree(
+                path.toRealPath(),
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes found)
+                            throws IOException {
+                        if (found.isRegularFile() && Files.getOwner(file).equals(user)) {
+                            repairMode(file);
+                        }
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    // A directory such as lost+found belongs to another user.
+                    @Override
+                    public FileVisitResult visitFileFailed(Path file, IOException e) {
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+    }
+
+    private static void repairMode(Path file) throws IOException {
+        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
+        if (mode.remove(PosixFilePermission.GROUP_WRITE)) {
+            if (!mode.contains(PosixFilePermission.OTHERS_READ)) {
+                mode.remove(PosixFilePermission.GROUP_READ);
+            }
+            Files.setPosixFilePermissions(file, mode);
         }
     }
 

@@ -20,6 +20,7 @@ import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -136,13 +137,12 @@ final class Reloader {
         try {
             Origins next = settings.parseClusterOrigins(shared.text());
             copyCertificates(next);
-            replace(next, loader.load(next), settings.raftSecurity().read());
             if (isCopyChanged()) {
                 LOG.warn(
                         "undoing the changes in {}: it is a copy of the file that all nodes use",
                         settings.clusterOrigins());
             }
-            keepShared();
+            storeAndReplace(next, loader.load(next), settings.raftSecurity().read());
             node.clusterConfig.report(
                     shared.number(),
                     needsRestart(next) ? "restart it to change its listeners" : "");
@@ -159,10 +159,32 @@ final class Reloader {
         node.clusterConfig.report(shared.number(), problem);
     }
 
-    /** Records that the cluster's version is active, so that the next start uses it, too. */
-    private void keepShared() throws IOException {
-        // Only its owner may read it: it may have passwords.
-        AtomicFiles.writeSecret(settings.clusterOrigins(), shared.stored().getBytes(UTF_8));
+    /**
+     * Stores the cluster's version and then activates it, so that the next start uses the same one
+     * as this process. If it throws, both keep the old one.
+     */
+    private void storeAndReplace(
+            Origins next, ServerCertificates nextCertificates, PortSecurity security)
+            throws IOException {
+        Path copy = settings.clusterOrigins();
+        byte @Nullable [] old = Files.exists(copy) ? Files.readAllBytes(copy) : null;
+        byte[] stored = shared.stored().getBytes(UTF_8);
+        // A restart on a full disk has nothing to write.
+        boolean isNew = !Arrays.equals(old, stored);
+        if (isNew) {
+            // Only its owner may read it: it may have passwords.
+            AtomicFiles.writeSecret(copy, stored);
+        }
+        try {
+            replace(next, nextCertificates, security);
+        } catch (IOException e) {
+            if (old == null) {
+                Files.delete(copy);
+            } else if (isNew) {
+                AtomicFiles.writeSecret(copy, old);
+            }
+            throw e;
+        }
         activeVersion = shared.number();
     }
 
@@ -179,9 +201,10 @@ final class Reloader {
                 LOG.warn("the public listeners have changed: restart neurod to use the new ones");
             }
             copyCertificates(next);
-            replace(next, loader.load(next), security);
-            if (activeVersion != shared.number()) {
-                keepShared();
+            if (activeVersion == shared.number()) {
+                replace(next, loader.load(next), security);
+            } else {
+                storeAndReplace(next, loader.load(next), security);
             }
             if (shared.number() > 0) {
                 node.clusterConfig.report(shared.number(), ignoredChanges());

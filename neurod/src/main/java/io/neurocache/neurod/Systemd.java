@@ -80,7 +80,8 @@ record Systemd(String socket) {
                 return false;
             }
             int length = (int) address.byteSize();
-            long sent = (long) send.invokeExact(descriptor, text, text.byteSize(), 0, address, length);
+            long sent =
+                    (long) send.invokeExact(descriptor, text, text.byteSize(), 0, address, length);
             return (int) close.invokeExact(descriptor) == 0 && sent >= 0;
         } catch (RuntimeException | Error e) {
             throw e;

@@ -232,6 +232,7 @@ final class DaemonIT {
             Path obstacle = Files.createDirectories(settings().clusterOrigins());
             apply(running.node, TWO_ROUTES);
             running.awaitReloadError();
+            assertEquals(1, running.routes(), "a version that cannot be stored is not used");
             Files.delete(obstacle);
 
             running.daemon.requestReload();

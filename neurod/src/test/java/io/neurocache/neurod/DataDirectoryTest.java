@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class DataDirectoryTest {
@@ -100,6 +101,17 @@ final class DataDirectoryTest {
         Files.createDirectory(parent.resolve("lost+found"));
 
         DataDirectory.open(parent).close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rw-rw----, rw-------", "rw-rw-r--, rw-r--r--", "rw-r-----, rw-r-----"})
+    void undoesWhatKubernetesDoesToTheModesOfAVolume(String found, String repaired)
+            throws Exception {
+        DataDirectory.open(parent).close();
+        Path file = Files.createFile(Files.createDirectory(parent.resolve("tls")).resolve("a.pem"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(found));
+        DataDirectory.open(parent).close();
+        assertEquals(repaired, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
 
     @Test

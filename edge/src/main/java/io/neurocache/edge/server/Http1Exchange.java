@@ -141,7 +141,11 @@ final class Http1Exchange extends BaseExchange {
         boolean closeDelimited = kind == BodyKind.OPEN && !chunked;
         // Without a 100 response the client may or may not send the body (RFC 9110 §10.1.1), so the
         // start of the next request is unknown.
-        keepAlive &= !closeDelimited && !webSocket && !continuePending && !serverContext.drainAnnounced();
+        keepAlive &=
+                !closeDelimited
+                        && !webSocket
+                        && !continuePending
+                        && !serverContext.drainAnnounced();
         HeadBuffer bytes = HeadBuffer.start();
         bytes.add(Http1Head.statusLine(head.status())).add(head.fields());
         if (chunked) {

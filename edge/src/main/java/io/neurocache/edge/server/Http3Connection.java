@@ -191,8 +191,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ServerContext.Drain.ANNOUNCED) {
-announceDrain();
-} else if (event == ServerContext.Drain.EVENT && !draining) {
+            announceDrain();
+        } else if (event == ServerContext.Drain.EVENT && !draining) {
             startDraining();
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
             // Netty would keep the channel open until the idle timeout.
@@ -207,8 +207,8 @@ announceDrain();
         if (!channel.isActive()) {
             Futures.ignored(channel.close());
             return;
-}
-goAway(nextStreamId);
+        }
+        goAway(nextStreamId);
         var _ =
                 channel.eventLoop()
                         .schedule(

@@ -32,8 +32,13 @@ final class LogFile implements AutoCloseable {
     private static final long MAX_TOTAL_BYTES = 1L << 30;
     private static final int MAX_DAYS = 14;
 
+    /** An error that lasts is logged again only after this long without it. */
+    private static final long QUIET_MILLIS = 600_000;
+
     private final ContextBase context = new ContextBase();
     private final OutputStreamAppender<byte[]> appender;
+    private String lastError = "";
+    private long lastErrorMillis;
 
     /** Writes the bytes as they are. */
     private static final class Unchanged extends EncoderBase<byte[]> {
@@ -60,7 +65,7 @@ final class LogFile implements AutoCloseable {
      * @throws IOException if the file cannot be created or written
      */
     LogFile(@Nullable Path file) throws IOException {
-        context.getStatusManager().add(LogFile::report);
+        context.getStatusManager().add(this::report);
         context.start();
         appender = file == null ? new ConsoleAppender<>() : appender(file);
         appender.setContext(context);
@@ -96,9 +101,17 @@ final class LogFile implements AutoCloseable {
         return rolling;
     }
 
-    private static boolean report(Status status) {
+    /** Logs a status of Logback, which also has a thread that deletes old files. */
+    synchronized boolean report(Status status) {
         if (status.getLevel() >= Status.WARN) {
-            LOG.warn("access log: {}", status.getMessage());
+            Throwable cause = status.getThrowable();
+            String error = status.getMessage() + (cause == null ? "" : ": " + cause.getMessage());
+            if (!error.equals(lastError)
+                    || status.getTimestamp() - lastErrorMillis > QUIET_MILLIS) {
+                LOG.warn("access log: {}", error);
+            }
+            lastError = error;
+            lastErrorMillis = status.getTimestamp();
         }
         return true;
     }

@@ -200,7 +200,7 @@ public final class Options {
                 paramLabel = "DURATION",
                 description =
                         "On shutdown, how long no visitor must have come before the node stops"
- + " listening, 0s to 10m. Default: 0s on loopback, else 7s.")
+                                + " listening, 0s to 10m. Default: 0s on loopback, else 7s.")
         Value drainDelay = Value.NONE;
     }
 

@@ -32,7 +32,7 @@ final class SettingsReader {
 
     private static final HostPort DEFAULT_RAFT_LISTEN = new HostPort("127.0.0.1", 7000);
     private static final HostPort DEFAULT_LISTEN = new HostPort("127.0.0.1", 8080);
-    
+
     /** HAProxy's default checks need up to 6 s to notice a stop. */
     private static final Duration REMOTE_DRAIN_DELAY = Duration.ofSeconds(7);
 

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.status.ErrorStatus;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -20,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class AccessLogTest {
     private static final InstantSource CLOCK =
@@ -109,6 +114,24 @@ class AccessLogTest {
         log.start();
         log.close();
         assertEquals(1100 - dropped, Files.readAllLines(file()).size());
+    }
+
+    @Test
+    void logsOnceWhyItCannotWrite() throws IOException {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(LogFile.class);
+        logger.addAppender(log);
+        try (LogFile file = new LogFile(file())) {
+            for (int i = 0; i < 3; i++) {
+                file.report(new ErrorStatus("IO failure", this, new IOException("No space left")));
+            }
+            assertEquals(
+                    List.of("access log: IO failure: No space left"),
+                    log.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     @Test

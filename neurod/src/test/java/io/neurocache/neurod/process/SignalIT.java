@@ -1,6 +1,5 @@
 package io.neurocache.neurod.process;
 
-import io.neurocache.neurod.NotifySocket;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.neurod.NotifySocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -101,7 +101,8 @@ class SignalIT {
         }
     }
 
-    private NeurodProcess start(FakeOrigin origin, List<String> prefix, String... options) throws IOException {
+    private NeurodProcess start(FakeOrigin origin, List<String> prefix, String... options)
+            throws IOException {
         List<String> all = new ArrayList<>(List.of("--slab-size", "64m", "--origins"));
         all.add(NeurodProcess.origins(folder, origin.address()).toString());
         all.addAll(Arrays.asList(options));
@@ -165,7 +166,7 @@ class SignalIT {
     @Test
     void sighupAppliesAValidFileAndRejectsAnInvalidOne() throws Exception {
         String socket = folder.resolve("notify").toString();
-String head = "Cache-Control: max-age=600\r\nContent-Length: 3\r\n\r\n";
+        String head = "Cache-Control: max-age=600\r\nContent-Length: 3\r\n\r\n";
         try (FakeOrigin one =
                         FakeOrigin.start(FakeOrigin.always("HTTP/1.1 200 OK\r\n" + head + "one"));
                 FakeOrigin two =

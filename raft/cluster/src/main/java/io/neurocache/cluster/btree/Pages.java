@@ -54,11 +54,15 @@ final class Pages implements AutoCloseable {
         this.arena = Arena.ofShared();
     }
 
-    /** Creates the file with one chunk. */
+    /**
+     * Starts with one chunk and no page in use. An existing file keeps its disk blocks, because a
+     * full disk might not grant them again.
+     */
     static Pages create(Path path) throws IOException {
-        Pages pages = open(path, StandardOpenOption.TRUNCATE_EXISTING);
+        Pages pages = open(path);
         try {
             pages.grow();
+            pages.buffer(0).put(0, new byte[Node.PAGE_BYTES]);
         } catch (IOException e) {
             pages.close();
             throw e;
@@ -68,7 +72,7 @@ final class Pages implements AutoCloseable {
 
     /** Maps an existing file. Call {@link #resume} to restore the state of its pages. */
     static Pages openExisting(Path path) throws IOException {
-        Pages pages = open(path, StandardOpenOption.READ);
+        Pages pages = open(path);
         try {
             long bytes = pages.channel.size();
             for (long mapped = 0; mapped + CHUNK_BYTES <= bytes; mapped += CHUNK_BYTES) {
@@ -81,15 +85,14 @@ final class Pages implements AutoCloseable {
         return pages;
     }
 
-    private static Pages open(Path path, StandardOpenOption option) throws IOException {
+    private static Pages open(Path path) throws IOException {
         return new Pages(
                 path,
                 FileChannel.open(
                         path,
                         StandardOpenOption.CREATE,
                         StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        option));
+                        StandardOpenOption.WRITE));
     }
 
     /** Restores the state after a clean close. */

@@ -1,5 +1,7 @@
 package io.neurocache.cluster.server;
 
+import static java.util.Comparator.comparingLong;
+
 import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvSnapshot;
 import io.neurocache.cluster.state.KvStateMachine;
@@ -21,7 +23,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.zip.GZIPInputStream;
@@ -38,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * in {@code kept.gz}. The next start resumes it if both files are intact and match the log. It
  * first removes the table's mark, so that the files of a crashed process are never mistaken for
  * kept ones. Both files are derived data: if anything is wrong with them, the state is rebuilt from
- * snapshot and log.
+ * snapshot and log. The rebuild overwrites the old table's file, so that it works on a full disk.
  *
  * <p>Threads as for {@link StateMachine}.
  */
@@ -85,14 +90,26 @@ final class ReplicatedState implements StateMachine {
         Path rest = directory.resolve(KEPT_REST);
         KvStateMachine kept = Files.exists(rest) ? resume(rest, stored) : null;
         Files.deleteIfExists(rest);
-        try (DirectoryStream<Path> old = Files.newDirectoryStream(directory, "*.tree")) {
-            for (Path file : old) {
-                if (tables.isEmpty() || !tables.getFirst().file().equals(file)) {
-                    Files.delete(file);
-                }
-            }
+        List<Path> old = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.tree")) {
+            files.forEach(old::add);
+        }
+        if (kept != null) {
+            old.remove(tables.getFirst().file());
+        } else if (!old.isEmpty()) {
+            Path largest = Collections.max(old, comparingLong(file -> file.toFile().length()));
+            old.remove(largest);
+            old.remove(tableFile(made));
+            Files.move(largest, tableFile(made), StandardCopyOption.ATOMIC_MOVE);
+        }
+        for (Path file : old) {
+            Files.delete(file);
         }
         kv = kept == null ? create(snapshots) : kept;
+    }
+
+    private Path tableFile(int number) {
+        return directory.resolve("kv-" + number + ".tree");
     }
 
     private @Nullable KvStateMachine resume(Path rest, StableLog stored) throws IOException {
@@ -169,7 +186,7 @@ final class ReplicatedState implements StateMachine {
      * @throws IOException if the disk for keys is full or fails; the new file is deleted
      */
     private KvStateMachine create(SnapshotStore snapshots) throws IOException {
-        TreeTable table = TreeTable.create(directory.resolve("kv-" + made++ + ".tree"));
+        TreeTable table = TreeTable.create(tableFile(made++));
         KvStateMachine machine = new KvStateMachine(table, purgeBytes);
         boolean loaded = false;
         try {
@@ -204,7 +221,10 @@ final class ReplicatedState implements StateMachine {
         if (kept.lastIncludedIndex() > 0) {
             keep(kept);
         }
-        closeTables();
+        releaseReplaced();
+        if (!tables.isEmpty()) {
+            tables.removeFirst().abandon();
+        }
     }
 
     /**

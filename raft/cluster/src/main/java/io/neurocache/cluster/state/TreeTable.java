@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * disk again at any time, so each read verifies it and may throw {@link DamagedStateException}.
  *
  * <p>The file is derived from snapshot and log. So it starts empty and is deleted on close, unless
- * the table is closed cleanly. Confined to the thread that applies entries, except for reading a
- * view.
+ * the table is closed cleanly or abandoned. Confined to the thread that applies entries, except for
+ * reading a view.
  */
 public final class TreeTable implements KvTable, AutoCloseable {
     /** Longer cells get a new array for each use, as few values are that long. */
@@ -70,6 +70,11 @@ public final class TreeTable implements KvTable, AutoCloseable {
      */
     public void closeCleanly(long mark) throws IOException {
         tree.closeCleanly(mark);
+    }
+
+    /** Closes the table. Its content is lost, but {@link #create} can use the file again. */
+    public void abandon() throws IOException {
+        tree.close();
     }
 
     /** Returns the path of the table's file. */

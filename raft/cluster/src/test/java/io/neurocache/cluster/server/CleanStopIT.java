@@ -105,6 +105,21 @@ class CleanStopIT {
         }
     }
 
+    /** A new file could not be allocated on a full disk. */
+    @Test
+    void aRebuildUsesTheFileOfTheOldTable() throws IOException {
+        try (Servers servers = Servers.started(directory, 1)) {
+            fill(servers);
+            Path link = Files.createLink(directory.resolve("link"), kept(servers, "kv-0.tree"));
+            Path obstacle = Files.createDirectory(kept(servers, "kept.gz.tmp"));
+            servers.stop(1);
+            assertFalse(Files.exists(obstacle.resolveSibling("kept.gz")), "the stop kept nothing");
+            servers.start(1);
+            assertAllThere(servers);
+            assertTrue(Files.isSameFile(link, kept(servers, "kv-0.tree")));
+        }
+    }
+
     @Test
     void stateIsNotResumedAfterACrash() throws IOException {
         Path copied = directory.resolve("copied");
