@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The members of a cluster (§6).
@@ -27,6 +28,7 @@ import java.util.TreeSet;
  *     that has lost its disk. Empty until the first entry of a cluster
  * @param clusterId the ID of the cluster, by which servers recognise data of another one: the
  *     directory ID of its first leader. 0 until the first entry
+ * @param joins the servers that have joined by themselves
  */
 public record Configuration(
         SortedSet<Integer> voters,
@@ -34,7 +36,8 @@ public record Configuration(
         SortedSet<Integer> learners,
         SortedMap<Integer, MemberEndpoints> addresses,
         SortedMap<Integer, Long> directoryIds,
-        long clusterId) {
+        long clusterId,
+        Joins joins) {
 
     /** The maximum number of members, which bounds every message and loop over them. */
     public static final int MAX_MEMBERS = 64;
@@ -82,7 +85,7 @@ public record Configuration(
             SortedSet<Integer> outgoing,
             SortedSet<Integer> learners,
             SortedMap<Integer, MemberEndpoints> addresses) {
-        this(voters, outgoing, learners, addresses, Collections.emptySortedMap(), 0);
+        this(voters, outgoing, learners, addresses, Collections.emptySortedMap(), 0, Joins.NONE);
     }
 
     /** Creates a configuration without addresses and IDs. */
@@ -107,7 +110,7 @@ public record Configuration(
         known.keySet().removeIf(id -> !contains(id) && !old.voters.contains(id));
         SortedMap<Integer, Long> both = new TreeMap<>(old.directoryIds);
         both.putAll(directoryIds);
-        return new Configuration(voters, old.voters, learners, known, both, old.clusterId);
+        return new Configuration(voters, old.voters, learners, known, both, old.clusterId, joins);
     }
 
     /**
@@ -120,7 +123,7 @@ public record Configuration(
         SortedMap<Integer, Long> both = new TreeMap<>(current);
         both.putAll(old.directoryIds);
         both.keySet().retainAll(voters);
-        return new Configuration(voters, outgoing, learners, addresses, both, old.clusterId);
+        return new Configuration(voters, outgoing, learners, addresses, both, old.clusterId, joins);
     }
 
     /**
@@ -132,7 +135,7 @@ public record Configuration(
     public Configuration foundedBy(int leader, long directoryId) {
         SortedMap<Integer, Long> all = new TreeMap<>(directoryIds);
         all.put(leader, directoryId);
-        return new Configuration(voters, outgoing, learners, addresses, all, directoryId);
+        return new Configuration(voters, outgoing, learners, addresses, all, directoryId, joins);
     }
 
     /** Returns the configuration that follows a joint one: the old voters no longer count. */
@@ -142,8 +145,58 @@ public record Configuration(
         SortedMap<Integer, Long> remaining = new TreeMap<>(directoryIds);
         remaining.keySet().retainAll(voters);
         return new Configuration(
-                voters, Collections.emptySortedSet(), learners, known, remaining, clusterId);
+                voters, Collections.emptySortedSet(), learners, known, remaining, clusterId, joins);
     }
+
+    // ---- Targets of a change. The leader adds the IDs, and the joint configuration in between.
+
+    /** Returns a target with these members, of which those without a vote are learners. */
+    public Configuration withRoles(Collection<Integer> newVoters, Collection<Integer> members) {
+        SortedSet<Integer> others = new TreeSet<>(members);
+        others.removeAll(newVoters);
+        SortedMap<Integer, MemberEndpoints> known = new TreeMap<>(addresses);
+        known.keySet().retainAll(members);
+        return new Configuration(
+                        new TreeSet<>(newVoters), Collections.emptySortedSet(), others, known)
+                .withJoins(joins);
+    }
+
+    /** Returns a target with one more learner. */
+    public Configuration withLearner(int id) {
+        SortedSet<Integer> members = new TreeSet<>(all());
+        members.add(id);
+        return withRoles(voters, members);
+    }
+
+    /** Returns a target in which a learner is a voter. */
+    public Configuration withVoter(int id) {
+        SortedSet<Integer> more = new TreeSet<>(voters);
+        more.add(id);
+        return withRoles(more, all());
+    }
+
+    /** Returns a target without a voter or a learner. */
+    public Configuration without(int id) {
+        return withRoles(
+                voters.stream().filter(each -> each != id).toList(),
+                all().stream().filter(each -> each != id).toList());
+    }
+
+    /** Returns a copy with these addresses, as far as they are those of members. */
+    public Configuration withAddresses(Map<Integer, MemberEndpoints> changed) {
+        SortedMap<Integer, MemberEndpoints> known = new TreeMap<>(addresses);
+        known.putAll(changed);
+        known.keySet().retainAll(all());
+        return new Configuration(voters, outgoing, learners, known, directoryIds, clusterId, joins);
+    }
+
+    /** Returns a copy with another list of the servers that have joined. */
+    public Configuration withJoins(Joins other) {
+        return new Configuration(
+                voters, outgoing, learners, addresses, directoryIds, clusterId, other);
+    }
+
+    // ---- Queries.
 
     /** Returns whether commits and elections need two majorities. */
     public boolean isJoint() {
@@ -166,6 +219,19 @@ public record Configuration(
         all.addAll(outgoing);
         all.addAll(learners);
         return Collections.unmodifiableSortedSet(all);
+    }
+
+    /** Returns the members and their roles, for operators. */
+    public String describe() {
+        return "voters "
+                + names(voters)
+                + (isJoint() ? " (before: " + names(outgoing) + ")" : "")
+                + (learners.isEmpty() ? "" : "; learners " + names(learners));
+    }
+
+    /** Returns ids as a list for operators, such as "n1, n2". */
+    public static String names(Collection<Integer> ids) {
+        return ids.stream().map(id -> "n" + id).collect(Collectors.joining(", "));
     }
 
     private static SortedSet<Integer> copy(SortedSet<Integer> members) {

@@ -160,12 +160,17 @@ public final class Leader implements Role {
      * lags by less time than an election takes, and its vote will not delay commits (§4.2.1 of the
      * dissertation).
      */
-    private boolean isCaughtUp(int id) {
+    boolean isCaughtUp(int id) {
         Progress member = replication.get(id);
         return member != null
                 && replication.isResponsive(member)
                 && member.state() == PeerStatus.State.REPLICATE
                 && member.matchIndex() >= previousPeriodCommit;
+    }
+
+    boolean isResponsive(int id) {
+        Progress member = replication.get(id);
+        return member != null && replication.isResponsive(member);
     }
 
     private void reconfigure(Configuration next) {

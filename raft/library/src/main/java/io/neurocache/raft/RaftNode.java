@@ -362,6 +362,16 @@ public final class RaftNode {
         return serverState.isRepairing();
     }
 
+    /** Returns whether this server leads, and another member has replied to it recently. */
+    public boolean isResponsive(int member) {
+        return role() instanceof Leader leader && leader.isResponsive(member);
+    }
+
+    /** Returns whether this server leads, and another member is close enough to get a vote. */
+    public boolean isCaughtUp(int member) {
+        return role() instanceof Leader leader && leader.isCaughtUp(member);
+    }
+
     /** Returns the leader's view of the other members; empty if this server is not the leader. */
     public List<PeerStatus> peers() {
         return role() instanceof Leader leader ? leader.peers() : List.of();

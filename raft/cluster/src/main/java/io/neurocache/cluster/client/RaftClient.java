@@ -3,6 +3,7 @@ package io.neurocache.cluster.client;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.JoiningNode;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
@@ -171,6 +172,14 @@ public final class RaftClient implements AutoCloseable {
     /** Returns the members of the cluster. */
     public List<Reply.Member> members() throws IOException {
         return call(Reply.Members.class, ServerRequest.Members::new).members();
+    }
+
+    /**
+     * Makes a node a member, or updates its addresses. Fails with {@code NOT_FOUND} if it can no
+     * longer be a member with its directory.
+     */
+    public Reply.Joined join(JoiningNode node) throws IOException {
+        return call(Reply.Joined.class, id -> new MemberRequest.Join(id, node));
     }
 
     /**

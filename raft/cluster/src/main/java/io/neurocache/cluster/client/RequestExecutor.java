@@ -255,6 +255,7 @@ final class RequestExecutor implements AutoCloseable {
                         true;
                 case Request.Write _,
                         LeaseRequest.Renew _,
+                        MemberRequest.Join _,
                         MemberRequest.AddMember _,
                         MemberRequest.PromoteMember _,
                         MemberRequest.RemoveMember _,

@@ -126,12 +126,31 @@ public final class Limits {
         return checkList("members", members, 0, Configuration.MAX_MEMBERS, Limits::checkMember);
     }
 
+    /** Checks the addresses of a new member; that of its edge may be empty. */
+    static void checkReachable(String raft, String edge) {
+        checkReachableAddress("raft", raft);
+        if (!edge.isEmpty()) {
+            checkReachableAddress("edge", edge);
+        }
+    }
+
     static void checkAddress(String field, String address) {
         boolean matches = address.length() <= MAX_ADDRESS_CHARS && address.matches(ADDRESS);
         int port = matches ? Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) : 0;
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException(
                     '"' + field + "\" must be an address like 127.0.0.1:7000 or [::1]:7000");
+        }
+    }
+
+    private static void checkReachableAddress(String field, String address) {
+        checkAddress(field, address);
+        if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
+            throw new IllegalArgumentException(
+                    '"'
+                            + field
+                            + "\" must be an address that other nodes can reach, not "
+                            + address);
         }
     }
 }

@@ -6,8 +6,12 @@ import io.neurocache.raft.wire.Default;
 
 /** A request that changes the members or the leader. */
 public sealed interface MemberRequest extends Request {
-    /** Returns the id of the member that it is about. */
-    int member();
+    /**
+     * Makes a node a member, or updates its addresses. The leader chooses its id and its role. A
+     * node may repeat this at any time.
+     */
+    @JsonTypeName("join")
+    record Join(long id, JoiningNode node) implements MemberRequest {}
 
     /**
      * Adds a server to the cluster.
@@ -23,21 +27,7 @@ public sealed interface MemberRequest extends Request {
             implements MemberRequest {
         public AddMember {
             Limits.checkMember(member);
-            checkReachable("raft", raft);
-            if (!edge.isEmpty()) {
-                checkReachable("edge", edge);
-            }
-        }
-
-        private static void checkReachable(String field, String address) {
-            Limits.checkAddress(field, address);
-            if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
-                throw new IllegalArgumentException(
-                        '"'
-                                + field
-                                + "\" must be an address that other nodes can reach, not "
-                                + address);
-            }
+            Limits.checkReachable(raft, edge);
         }
     }
 

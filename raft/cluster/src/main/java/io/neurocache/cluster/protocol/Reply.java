@@ -117,6 +117,18 @@ public sealed interface Reply {
     }
 
     /**
+     * A node is a member.
+     *
+     * @param member its id
+     * @param members all members, including it
+     */
+    record Joined(int member, long clusterId, List<Member> members) implements Reply {
+        public Joined {
+            members = List.copyOf(members);
+        }
+    }
+
+    /**
      * A member of the cluster.
      *
      * @param edge the address of its edge, or empty

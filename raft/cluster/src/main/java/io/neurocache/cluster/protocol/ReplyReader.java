@@ -18,12 +18,13 @@ import java.util.stream.Stream;
  * request.
  */
 public final class ReplyReader {
-    /** The replies that are read as records, by the field that only they have. */
+    /** The replies that are read as records, by the first field in this list that they have. */
     private static final List<Map.Entry<String, Class<? extends Reply>>> RECORDS =
             List.of(
                     Map.entry("found", Reply.Purged.class),
                     Map.entry("items", Reply.Scanned.class),
                     Map.entry("entries", Reply.Entries.class),
+                    Map.entry("member", Reply.Joined.class),
                     Map.entry("members", Reply.Members.class),
                     Map.entry("status", Reply.Status.class),
                     Map.entry("data", Reply.Piece.class));

@@ -28,6 +28,14 @@ final class CacheCoordinator {
     private static final Reply BEHIND =
             new Reply.Failed(ErrorCode.NOT_FOUND, "the member has to catch up with the log first");
 
+    private static final Reply STILL_LEASED =
+            new Reply.Failed(
+                    ErrorCode.TIMEOUT,
+                    "the node has left, but could not return its lease; stop it and fence it");
+
+    /** Long enough to ask each of five voters twice whether it leads. */
+    private static final long LEAVE_NANOS = 10_000_000_000L;
+
     private final RaftNode node;
     private final @Nullable CacheListener cache;
     private final LeaseTable leases = new LeaseTable();
@@ -37,6 +45,11 @@ final class CacheCoordinator {
     private long reportedEdgesVersion;
     private long lastPurgeIndex;
     private volatile int unconfirmedNodes;
+
+    /** Gets the reply to {@link #left}; null unless the lease is being returned for that. */
+    private @Nullable Consumer<Reply> whenLeft;
+
+    private long leftNanos;
 
     /**
      * Creates a coordinator.
@@ -146,6 +159,25 @@ final class CacheCoordinator {
         }
     }
 
+    /** Returns the lease of a server that has left the cluster. The callback runs exactly once. */
+    void left(Consumer<Reply> callback, long nowNanos) {
+        whenLeft = whenLeft == null ? callback : whenLeft.andThen(callback);
+        leftNanos = nowNanos;
+        if (leaseRenewer == null) {
+            endLeave(new Reply.Done());
+        } else {
+            leaseRenewer.returnLeaseToAnyLeader(() -> endLeave(new Reply.Done()));
+        }
+    }
+
+    private void endLeave(Reply reply) {
+        Consumer<Reply> callback = whenLeft;
+        whenLeft = null;
+        if (callback != null) {
+            callback.accept(reply);
+        }
+    }
+
     // ---- All members, while this server leads.
 
     /**
@@ -249,6 +281,9 @@ final class CacheCoordinator {
         }
         pendingPurges.complete(nowNanos);
         leaderRequests.tick(nowNanos);
+        if (nowNanos - leftNanos >= LEAVE_NANOS) {
+            endLeave(STILL_LEASED);
+        }
         unconfirmedNodes = isLeading() ? leases.pending(lastPurgeIndex, nowNanos).size() : 0;
     }
 
@@ -259,5 +294,6 @@ final class CacheCoordinator {
 
     void close() {
         leaderRequests.close();
+        endLeave(STILL_LEASED);
     }
 }

@@ -105,12 +105,26 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
 
     @Override
     public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
+        request(running -> running.sendToLeader(request, callback), callback);
+    }
+
+    /**
+     * Removes this server from the cluster for good, and then returns its lease, so that no purge
+     * waits for it. If it leads, it passes leadership on as soon as its removal is committed.
+     *
+     * @param callback runs once, with {@link Reply.Done} or {@link Reply.Failed}
+     */
+    public void leave(Consumer<Reply> callback) {
+        request(running -> running.leave(callback), callback);
+    }
+
+    private void request(Consumer<RequestHandler> task, Consumer<Reply> callback) {
         boolean isQueued =
                 execute(running -> {
                     if (running.driver().isStopped()) {
                         callback.accept(NOT_RUNNING);
                     } else {
-                        running.driver().isolate(() -> running.sendToLeader(request, callback));
+                        running.driver().isolate(() -> task.accept(running));
                     }
                 });
         if (!isQueued) {
@@ -220,6 +234,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     @Override
     public Duration electionTimeout() {
         return Duration.ofNanos(handler().driver().electionTimeoutNanos());
+    }
+
+    /** Returns the ID of the Raft directory. The server must have been started. */
+    public long directoryId() {
+        return handler().driver().directoryId();
     }
 
     /** Returns the counters of the Raft server. */

@@ -15,13 +15,18 @@ import java.time.Duration;
  *     measured by its own clock
  * @param maxRequests the maximum number of requests in flight for all clients together; more are
  *     rejected
+ * @param maxAbsence for how long a member that has joined may be silent before the leader drops it
  */
 public record ClusterServerConfig(
         RaftServerConfig server,
         String version,
         Duration requestTimeout,
         Duration lease,
-        int maxRequests) {
+        int maxRequests,
+        Duration maxAbsence) {
+
+    /** The default absence, which outlasts the restart of a pod or a host. */
+    public static final Duration MAX_ABSENCE = Duration.ofMinutes(3);
 
     /** The default lease time. */
     public static final Duration LEASE = Duration.ofSeconds(10);
@@ -33,17 +38,19 @@ public record ClusterServerConfig(
         Check.argument(requestTimeout.toNanos() > 0, "requestTimeout must be positive");
         Check.argument(lease.toNanos() >= 10_000_000, "lease must be at least 10 ms");
         Check.argument(maxRequests >= 1, "maxRequests must be at least 1");
+        Check.argument(maxAbsence.isPositive(), "maxAbsence must be positive");
     }
 
     /** Returns the defaults: 5 s request timeout, 10 s leases. */
     public static ClusterServerConfig of(RaftServerConfig server, String version) {
         return new ClusterServerConfig(
-                server, version, DEFAULT_REQUEST_TIMEOUT, LEASE, DEFAULT_MAX_REQUESTS);
+                server, version, DEFAULT_REQUEST_TIMEOUT, LEASE, DEFAULT_MAX_REQUESTS, MAX_ABSENCE);
     }
 
     /** Returns a copy with another lease. */
     public ClusterServerConfig withLease(Duration other) {
-        return new ClusterServerConfig(server, version, requestTimeout, other, maxRequests);
+        return new ClusterServerConfig(
+                server, version, requestTimeout, other, maxRequests, maxAbsence);
     }
 
     /** Returns this server's id. */

@@ -26,6 +26,9 @@ final class LeaseRenewer {
     private static final int MIN_RENEWALS_PER_LEASE = 4;
     private static final long REGISTER_TIMEOUT_NANOS = 3_000_000_000L;
 
+    /** How long a process without a holder waits for a leader before it asks if it was removed. */
+    private static final long LEADER_WAIT_NANOS = 10_000_000_000L;
+
     /** The leader waits longer by 1/50, twice the 1 % by which two clocks may differ. */
     private static final int DRIFT_PARTS = 50;
 
@@ -65,6 +68,10 @@ final class LeaseRenewer {
     /** Runs when the lease has been returned; null unless the node stops. */
     private @Nullable Runnable whenReturned;
 
+    /** Whether that was said since the last contact with a leader. */
+    private boolean isKnownRemoved;
+
+    private long leaderSeenNanos;
     private long requestedNanos;
     private boolean isDue = true;
 
@@ -82,6 +89,7 @@ final class LeaseRenewer {
         this.store = store;
         this.leaseNanos = leaseNanos;
         this.lease = Lease.none(nowNanos);
+        this.leaderSeenNanos = nowNanos;
         LeaseStore.Saved saved = store.load();
         if (node.isRolledBack()) {
             // It may have acknowledged later purges than this copy knows of.
@@ -127,9 +135,14 @@ final class LeaseRenewer {
         if (node.leader() == HardState.NONE) {
             callback.run();
         } else {
-            whenReturned = callback;
-            isDue = true;
+            returnLeaseToAnyLeader(callback);
         }
+    }
+
+    /** Like {@link #returnLease}, but looks for the leader if none is known. */
+    void returnLeaseToAnyLeader(Runnable callback) {
+        whenReturned = callback;
+        isDue = true;
     }
 
     /** Follows the log and sends what is due. Called at the end of each event loop iteration. */
@@ -143,17 +156,27 @@ final class LeaseRenewer {
         requestedNanos = nowNanos;
         long staleNanos = cache.staleNanos();
         boolean hasLeader = node.leader() != HardState.NONE;
+        if (hasLeader) {
+            leaderSeenNanos = nowNanos;
+            isKnownRemoved = false;
+        }
         if (whenReturned != null || isRemoved) {
             register(kv, 0, 0, nowNanos);
         } else if (hasLeader && (own == 0 || staleNanos != ownStaleNanos)) {
             register(kv, leaseNanos, staleNanos, nowNanos);
-        } else if (own != 0) {
+        } else if (own != 0 || mayBeRemoved(nowNanos)) {
             if (!hasLeader) {
                 // A node that was removed hears from no leader, and has to find out by asking.
                 requests.guessLeader(node.configuration().voters());
             }
             renew(kv, nowNanos);
         }
+    }
+
+    private boolean mayBeRemoved(long nowNanos) {
+        return !isKnownRemoved
+                && node.configurationIndex() > 0
+                && nowNanos - leaderSeenNanos >= LEADER_WAIT_NANOS;
     }
 
     private void follow(KvStateMachine kv, long nowNanos) {
@@ -272,6 +295,7 @@ final class LeaseRenewer {
             waiting.addLast(new Lease(askedNanos, askedNanos + leaseNanos, ownStaleNanos, index));
         } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
             isRemoved = true;
+            isKnownRemoved = true;
             cache.removed(true);
             isDue = true;
         }

@@ -17,12 +17,10 @@ import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
-import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.server.ClientReceiver;
 import io.neurocache.raft.server.Driver;
-import io.neurocache.raft.server.MemberChanges;
 import io.neurocache.raft.server.PortConnection;
 import io.neurocache.raft.server.RaftListener;
 import io.neurocache.raft.wire.ByteSink;
@@ -49,6 +47,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     private final ReplicatedState state;
     private final ClusterListener listener;
     private final CacheCoordinator caches;
+    private final Membership membership;
     private final RequestMetrics metrics;
     private final Status status;
     private final RequestReader reader = new RequestReader();
@@ -77,6 +76,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         this.maxRequests = config.maxRequests();
         this.metrics = new RequestMetrics();
         this.status = new Status(config, driver, state);
+        this.membership = new Membership(driver, state, config.maxAbsence());
         this.caches =
                 new CacheCoordinator(
                         config.lease(),
@@ -192,12 +192,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             case ServerRequest.Status _ -> pendingRequest.reply(status.reply());
             case ServerRequest.Members _ ->
                     pendingRequest.reply(new Reply.Members(status.members()));
-            case MemberRequest change -> {
-                MemberChanges changes = driver.changes(pendingRequest);
-                if (changes != null) {
-                    change(changes, change, pendingRequest);
-                }
-            }
+            case MemberRequest change -> membership.serve(change, pendingRequest);
             case ServerRequest.Snapshot _ ->
                     driver.snapshots().take(driver.nanoTime(), pendingRequest);
             case ServerRequest.ReadSnapshot(long _, long index, long offset) ->
@@ -225,24 +220,6 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         }
     }
 
-    private static void change(
-            MemberChanges changes, MemberRequest request, PendingRequest pendingRequest) {
-        switch (request) {
-            case MemberRequest.AddMember add ->
-                    changes.add(
-                            add.member(),
-                            new MemberEndpoints(add.raft(), add.edge()),
-                            add.learner(),
-                            pendingRequest);
-            case MemberRequest.PromoteMember promote ->
-                    changes.promote(promote.member(), pendingRequest);
-            case MemberRequest.RemoveMember remove ->
-                    changes.remove(remove.member(), pendingRequest);
-            case MemberRequest.TransferLeader transfer ->
-                    changes.transferLeadership(transfer.member(), pendingRequest);
-        }
-    }
-
     /** Replies to a request that the cluster has confirmed. Writes get their reply when applied. */
     private Reply replyTo(Request request, long index) {
         return switch (request) {
@@ -252,6 +229,11 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             case LeaseRequest.Renew renew -> caches.grant(renew, index);
             case LeaseRequest.Pending purge ->
                     caches.pending(purge.index(), index, driver.nanoTime());
+            case MemberRequest.Join join ->
+                    new Reply.Joined(
+                            membership.idOf(join.node()),
+                            driver.node().configuration().clusterId(),
+                            status.members());
             case MemberRequest _ -> new Reply.Done();
             case ServerRequest.Snapshot _ -> new Reply.Written(index);
             case KvRequest.KeyWrite _,
@@ -316,6 +298,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             }
             // Operators may contact any server, which forwards these to the leader.
             case LeaseRequest.Pending _,
+                    MemberRequest.Join _,
                     MemberRequest.PromoteMember _,
                     MemberRequest.RemoveMember _,
                     MemberRequest.TransferLeader _,
@@ -351,6 +334,20 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
         long now = driver.nanoTime();
         caches.sendToLeader(request, now + driver.requestTimeoutNanos(timeoutNanos), now, callback);
+    }
+
+    /** See {@link ClusterServer#leave}. */
+    void leave(Consumer<Reply> callback) {
+        sendToLeader(
+                id -> new MemberRequest.RemoveMember(id, driver.node().id()),
+                reply -> {
+                    if (reply instanceof Reply.Failed failed
+                            && failed.code() != ErrorCode.NOT_FOUND) {
+                        callback.accept(reply);
+                    } else {
+                        caches.left(callback, driver.nanoTime());
+                    }
+                });
     }
 
     /** Proposes an entry of this leader, which does not need to know the result. */
@@ -413,6 +410,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     @Override
     public void ticked(long nowNanos) {
         caches.tick(nowNanos, this::propose);
+        membership.tick(nowNanos);
         status.refresh();
     }
 
@@ -424,7 +422,9 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     @Override
     public void becameLeader(long term) {
         listener.leaderChanged(term, driver.node().id());
-        caches.becameLeader(driver.nanoTime());
+        long now = driver.nanoTime();
+        caches.becameLeader(now);
+        membership.becameLeader(now);
     }
 
     @Override

@@ -22,7 +22,12 @@ final class Configs {
 
     static ClusterServerConfig withTimeout(ClusterServerConfig config, Duration timeout) {
         return new ClusterServerConfig(
-                config.server(), config.version(), timeout, config.lease(), config.maxRequests());
+                config.server(),
+                config.version(),
+                timeout,
+                config.lease(),
+                config.maxRequests(),
+                config.maxAbsence());
     }
 
     static ClusterServerConfig withMaxRequests(ClusterServerConfig config, int maxRequests) {
@@ -31,7 +36,8 @@ final class Configs {
                 config.version(),
                 config.requestTimeout(),
                 config.lease(),
-                maxRequests);
+                maxRequests,
+                config.maxAbsence());
     }
 
     static ClusterServerConfig withSecurity(ClusterServerConfig config, PortSecurity security) {
@@ -58,7 +64,8 @@ final class Configs {
                 config.version(),
                 config.requestTimeout(),
                 config.lease(),
-                config.maxRequests());
+                config.maxRequests(),
+                config.maxAbsence());
     }
 
     private static ClusterServerConfig with(

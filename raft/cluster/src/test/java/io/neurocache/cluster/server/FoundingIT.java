@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The initial members of a cluster are recorded, and a start with other ones is rejected. */
+/** The initial members of a cluster cannot change until its log lists the members. */
 @Timeout(60)
 class FoundingIT {
     private static final ByteString KEY = ByteString.utf8("k");
@@ -48,20 +48,20 @@ class FoundingIT {
     }
 
     @Test
-    void singleServerCannotJoinWithItsData() throws IOException {
+    void logDecidesWhenTheSettingsNameMoreMembers() throws IOException {
         try (Servers servers = new Servers(directory, 1)) {
             configure(servers, "test", 1);
             servers.start(1);
-            servers.leader();
+            try (Client client = new Client(servers.running(1).address().getPort())) {
+                put(client, "1");
+            }
             servers.stop(1);
             configure(servers, "test", 1, 2, 3);
-            assertRejected(
-                    servers,
-                    "was bootstrapped with n1 and now has the members n1, but the configuration"
-                            + " names n1, n2, n3");
-            configure(servers, "test", 1);
             servers.start(1);
-            servers.leader();
+            try (Client client = new Client(servers.running(1).address().getPort())) {
+                put(client, "2");
+                assertEquals(1, members(client).size());
+            }
         }
     }
 
@@ -103,7 +103,7 @@ class FoundingIT {
     }
 
     @Test
-    void initialVotersCannotChange() throws IOException {
+    void logDecidesWhenTheSettingsNameFewerMembers() throws IOException {
         List<MemberAddress> members =
                 List.of(
                         new MemberAddress(1, "127.0.0.1", 0, ""),
@@ -128,9 +128,10 @@ class FoundingIT {
             servers.start(1);
             servers.stop(1);
             configure(servers, "test", 1);
-            assertRejected(
-                    servers,
-                    "was bootstrapped with n1, n2 (learner) and now has the members n1, n2,");
+            servers.start(1);
+            try (Client client = new Client(servers.running(1).address().getPort())) {
+                assertEquals(2, members(client).size());
+            }
         }
     }
 

@@ -135,7 +135,13 @@ final class Servers implements AutoCloseable {
                         32 << 20,
                         PortSecurity.NONE);
         ClusterServerConfig config =
-                new ClusterServerConfig(raft, "test", Duration.ofSeconds(10), LEASE, 1 << 16);
+                new ClusterServerConfig(
+                        raft,
+                        "test",
+                        Duration.ofSeconds(10),
+                        LEASE,
+                        1 << 16,
+                        ClusterServerConfig.MAX_ABSENCE);
         ClusterServer server = new ClusterServer(change.apply(config));
         server.start(
                 new ClusterListener() {
@@ -307,6 +313,7 @@ final class Servers implements AutoCloseable {
                     Reply.Status _,
                     Reply.Piece _,
                     Reply.Members _,
+                    Reply.Joined _,
                     Reply.CasFailed _ ->
                     false;
         };

@@ -150,6 +150,17 @@ public final class SimulatedServer {
                 "simulated");
     }
 
+    /** Returns a copy of a configuration in which the leader drops silent nodes sooner. */
+    public static ClusterServerConfig withAbsence(ClusterServerConfig config, Duration absence) {
+        return new ClusterServerConfig(
+                config.server(),
+                config.version(),
+                config.requestTimeout(),
+                config.lease(),
+                config.maxRequests(),
+                absence);
+    }
+
     /** Starts the server; see {@link ClusterServer#start}. */
     public void start(ClusterListener listener, CacheListener cache) throws IOException {
         server.start(listener, cache);
@@ -163,6 +174,16 @@ public final class SimulatedServer {
     /** Returns the lease; see {@link ClusterServer#returnLease}. */
     public CompletableFuture<Void> returnLease() {
         return server.returnLease();
+    }
+
+    /** Leaves the cluster; see {@link ClusterServer#leave}. */
+    public void leave(Consumer<Reply> callback) {
+        server.leave(callback);
+    }
+
+    /** Returns the ID of the Raft directory. */
+    public long directoryId() {
+        return server.directoryId();
     }
 
     /** Stops the server cleanly, as SIGTERM does. */

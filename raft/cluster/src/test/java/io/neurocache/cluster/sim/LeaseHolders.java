@@ -44,6 +44,12 @@ final class LeaseHolders implements Edges {
         isConfigured = configured;
     }
 
+    /** Returns whether the leader has said that the node of an edge is no member. */
+    boolean isRemoved(int id) {
+        Holder holder = holders.get(id);
+        return holder != null && holder.isRemoved;
+    }
+
     @Override
     public void stopClients() {
         isCalm = true;
@@ -82,6 +88,7 @@ final class LeaseHolders implements Edges {
         private final int id;
         private long appliedIndex;
         private Lease lease;
+        private boolean isRemoved;
         private long staleNanos = anyStaleNanos();
 
         Holder(int id) {
@@ -126,6 +133,11 @@ final class LeaseHolders implements Edges {
         @Override
         public boolean isConfigured(long index) {
             return isConfigured;
+        }
+
+        @Override
+        public void removed(boolean removed) {
+            isRemoved = removed;
         }
 
         @Override

@@ -144,7 +144,7 @@ final class LeasedCluster implements AutoCloseable {
         change(new MemberRequest.RemoveMember(1, GUEST));
     }
 
-    private void change(MemberRequest request) {
+    void change(MemberRequest request) {
         int leader = leader();
         long before = life.configurationIndex();
         life.visitors().visit(leader).send(request);
@@ -155,6 +155,17 @@ final class LeasedCluster implements AutoCloseable {
     void returnLease(int id) {
         var returned = server(id).returnLease();
         until(returned::isDone);
+    }
+
+    Reply leave(int id) {
+        List<Reply> replies = new ArrayList<>();
+        life.host(id).run(() -> server(id).leave(replies::add));
+        until(() -> !replies.isEmpty());
+        return replies.getFirst();
+    }
+
+    boolean knowsItWasRemoved(int id) {
+        return edges.isRemoved(id);
     }
 
     Reply ask(int through, LongFunction<Request> request) {

@@ -102,8 +102,8 @@ final class LivenessPhase {
         SimulatedServer server = life.host(life.leader()).server();
         for (SimHost host : life.hosts()) {
             if (server != null
-                    && !life.configuration().contains(host.id())
-                    && server.hasObjectOf(host.id())) {
+                    && !life.configuration().contains(host.member())
+                    && server.hasObjectOf(host.member())) {
                 throw new Violation(
                         "CatalogHasOnlyMembers",
                         "an object is said to be on n" + host.id() + ", which was removed");

@@ -3,16 +3,24 @@ package io.neurocache.cluster.sim;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Bugs that were once in the servers around the Raft core. */
+/** Bugs that were once in the servers around the Raft core, or easily could be. */
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and an unmodifiable list
 enum ServerBug implements SimulatedBug {
-    CHANGE_BUILT_FROM_ONE_IN_PROGRESS(
-            3348,
-            ServerBug::hasBusyOperator,
+    DROPPED_NODE_TAKEN_FOR_DEAD(
+            ServerPlan.FIRST_JOINING_SEED,
+            ServerPlan::isJoining,
             new Place(
-                    "raft/server/MemberChanges.java",
-                    "return [node.configuration().withoutOutgoing()];",
-                    "node.configuration()")),
+                    "cluster/state/EdgeTable.java",
+                    "[edges.keySet().removeIf(member -> before.contains(member) &&"
+                            + " !now.contains(member));]",
+                    "edges.keySet().retainAll(now.all()); holders.keySet().retainAll(now.all());")),
+    VOTER_DROPPED_DURING_ITS_RESTART(
+            ServerPlan.FIRST_JOINING_SEED,
+            ServerPlan::isJoining,
+            new Place(
+                    "cluster/server/Autopilot.java",
+                    "hasBeen(id, State.AWAY, [maxAbsence])",
+                    "Duration.ZERO")),
     OWN_REQUEST_SERVED_DURING_A_STEP(
             1,
             _ -> true,

@@ -86,7 +86,7 @@ public final class ServerLife implements AutoCloseable {
         world = new World(tracer);
         network = new Network(world, maxId + 1, SimRandom.of(plan.seed(), NETWORK_STREAM));
         network.weather(plan.latencyMicros(), plan.lossPermille());
-        rules = new ServerRules(world, maxId);
+        rules = new ServerRules(world, maxId, plan);
         random = SimRandom.of(plan.seed(), CLIENT_STREAM);
         lastSeen = new int[plan.keys()];
         messageFaults = new MessageFaults(SimRandom.of(plan.seed(), MESSAGE_STREAM));
@@ -140,9 +140,10 @@ public final class ServerLife implements AutoCloseable {
     }
 
     private Outcome live() throws IOException {
+        JoiningNodes joining = plan.isJoining() ? new JoiningNodes(this, rules) : null;
         hosts.subList(0, plan.voters()).forEach(SimHost::start);
         MemberOperator operator = new MemberOperator(this, visitors);
-        for (int id = plan.founders() + 1; id <= plan.voters(); id++) {
+        for (int id = plan.founders() + 1; joining == null && id <= plan.voters(); id++) {
             operator.add(id);
         }
         for (int i = 0; i < plan.clients(); i++) {
@@ -155,11 +156,18 @@ public final class ServerLife implements AutoCloseable {
         runFor(plan.troubledSeconds() + (plan.restoresBackup() ? RESTORE_SECONDS : 0));
         visitors.stop();
         edges.stopClients();
+        if (joining != null) {
+            joining.calm();
+        }
         troubles.stop();
         if (plan.cutSeconds() > 0) {
             hosts.forEach(host -> network.isolate(host.id()));
             runFor(plan.cutSeconds());
             network.heal();
+        }
+        if (joining != null) {
+            joining.awaitAll();
+            joining.restartOrScale();
         }
         isConverging = true;
         new LivenessPhase(this, clients).run(troubles, operator);
@@ -231,9 +239,18 @@ public final class ServerLife implements AutoCloseable {
         return server.node();
     }
 
-    /** Returns the members that exist at their address. A client may have added any others. */
+    /**
+     * Returns the hosts of the members that exist at their address. A client may have added any
+     * others.
+     */
     List<Integer> members() {
         Configuration members = configuration();
+        if (plan.isJoining()) {
+            return hosts.stream()
+                    .filter(host -> members.contains(host.member()))
+                    .map(SimHost::id)
+                    .toList();
+        }
         return members.all().stream()
                 .filter(id -> id <= hosts.size())
                 .filter(id -> {
@@ -255,7 +272,10 @@ public final class ServerLife implements AutoCloseable {
                 text.append("down");
             } else {
                 RaftNode node = server.node();
-                text.append(node.role().getClass().getSimpleName())
+                text.append("as n")
+                        .append(node.id())
+                        .append(' ')
+                        .append(node.role().getClass().getSimpleName())
                         .append(" t")
                         .append(node.currentTerm())
                         .append(" follows ")
@@ -372,7 +392,7 @@ public final class ServerLife implements AutoCloseable {
      */
     void purged(Reply.Purged purge) {
         for (SimHost host : hosts) {
-            if (purge.pending().stream().noneMatch(each -> each.node() == host.id())) {
+            if (purge.pending().stream().noneMatch(each -> each.node() == host.member())) {
                 confirmed.merge(host.id(), purge.index(), Math::max);
                 checkPurges(host.id());
             }

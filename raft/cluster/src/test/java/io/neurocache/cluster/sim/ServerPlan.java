@@ -34,6 +34,8 @@ import io.neurocache.raft.store.StorageConfig;
  * @param storesObjects whether edges report stored objects
  * @param troubledSeconds the length of the first phase, in which anything may fail
  * @param cutSeconds the length of a cut of all connections at the end of that phase; 0 for none
+ * @param absenceMillis the time after which the leader drops a node, if the hosts are {@link
+ *     JoiningNodes}; else 0
  */
 record ServerPlan(
         long seed,
@@ -57,7 +59,11 @@ record ServerPlan(
         boolean damagesDisk,
         boolean storesObjects,
         int troubledSeconds,
-        int cutSeconds) {
+        int cutSeconds,
+        int absenceMillis) {
+    /** From this seed on, the hosts are {@link JoiningNodes}. */
+    static final long FIRST_JOINING_SEED = 10_000_000_000L;
+
     private static final int STREAM = 1;
     private static final int DAMAGE_STREAM = 6;
     private static final int OBJECT_STREAM = 7;
@@ -69,6 +75,7 @@ record ServerPlan(
     private static final int BACKUP_STREAM = 14;
     private static final int HIDDEN_ELECTION_STREAM = 15;
 
+    private static final int[] JOINING_HOSTS = {2, 3, 3, 4, 4, 5, 5, 6, 7};
     private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5};
 
     /** With fewer, the others cannot elect the leader that would repair a disk. */
@@ -83,6 +90,9 @@ record ServerPlan(
     private static final int SEGMENT_BYTES = 4 << 20;
 
     static ServerPlan of(long seed) {
+        if (seed >= FIRST_JOINING_SEED) {
+            return joining(seed);
+        }
         SimRandom random = SimRandom.of(seed, STREAM);
         boolean isProduction = random.nextBoolean();
         RaftConfig limits = SimulatedServer.productionLimits();
@@ -114,7 +124,44 @@ record ServerPlan(
                 damagesDisk,
                 SimRandom.of(seed, OBJECT_STREAM).chance(300),
                 random.between(4, 10),
-                isCut ? random.between(5, 60) : 0);
+                isCut ? random.between(5, 60) : 0,
+                0);
+    }
+
+    /** Returns a plan that lasts long enough for nodes to be dropped, and so has fewer requests. */
+    private static ServerPlan joining(long seed) {
+        SimRandom random = SimRandom.of(seed, STREAM);
+        boolean isProduction = random.nextBoolean();
+        RaftConfig limits = SimulatedServer.productionLimits();
+        return new ServerPlan(
+                seed,
+                JOINING_HOSTS[random.nextInt(JOINING_HOSTS.length)],
+                true,
+                0,
+                isProduction,
+                isProduction ? limits : small(limits, random),
+                random.between(2_000, 40_000),
+                random.nextInt(6),
+                random.between(50, random.chance(300) ? 20_000 : 1_000),
+                random.chance(300) ? random.nextInt(20) : 0,
+                random.between(50, random.chance(200) ? 20_000 : 2_000),
+                2,
+                1,
+                random.between(100, 300),
+                random.between(1_000, 8_000),
+                random.chance(200) ? random.between(100, 400) : 0,
+                0,
+                false,
+                false,
+                true,
+                random.between(15, 35),
+                0,
+                random.between(4_000, 6_000));
+    }
+
+    /** Returns whether the hosts are {@link JoiningNodes}. Then {@code voters} is their number. */
+    boolean isJoining() {
+        return absenceMillis > 0;
     }
 
     /**
@@ -147,6 +194,7 @@ record ServerPlan(
                 false,
                 false,
                 0,
+                0,
                 0);
     }
 
@@ -169,7 +217,7 @@ record ServerPlan(
 
     /** Returns whether the cluster may lose no other voter. */
     boolean needsItsVoters() {
-        return losesDisk || damagesDisk;
+        return losesDisk || damagesDisk || isJoining();
     }
 
     /** Returns whether the leader's disk is full for a while when everything else works. */
@@ -190,7 +238,7 @@ record ServerPlan(
 
     /** Returns whether some values and purges are as large as allowed. Such runs are slow. */
     boolean hasLargeRequests() {
-        return SimRandom.of(seed, SIZE_STREAM).chance(200);
+        return !isJoining() && SimRandom.of(seed, SIZE_STREAM).chance(200);
     }
 
     /** Returns how many Raft messages per thousand are dropped, duplicated or reordered. */
@@ -212,6 +260,7 @@ record ServerPlan(
      */
     boolean hidesElections() {
         return voters > 3
+                && !isJoining()
                 && !hasFigureEight()
                 && SimRandom.of(seed, HIDDEN_ELECTION_STREAM).chance(300);
     }

@@ -1,6 +1,7 @@
 package io.neurocache.cluster.sim;
 
 import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.RaftNode;
@@ -8,6 +9,7 @@ import io.neurocache.raft.server.RaftCounters;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The invariants of a cluster of real servers, checked after every turn of an event loop and for
@@ -36,7 +38,18 @@ final class ServerRules {
     private long lastCommitted;
     private long turns;
 
-    ServerRules(World world, int maxId) {
+    /** Whether the leader chooses the voters. Only then are its changes checked. */
+    private final boolean isJoining;
+
+    /** By member: the highest index that it has had on disk. */
+    private final Map<Integer, Long> stored = new HashMap<>();
+
+    private Configuration members = Configuration.EMPTY;
+    private long membersIndex;
+    private long changes;
+
+    ServerRules(World world, int maxId, ServerPlan plan) {
+        isJoining = plan.isJoining();
         this.world = world;
         terms = new long[maxId + 1];
         commitIndices = new long[maxId + 1];
@@ -46,6 +59,16 @@ final class ServerRules {
 
     long lastCommitted() {
         return lastCommitted;
+    }
+
+    /** Returns the latest configuration that is committed and not joint. */
+    Configuration committedMembers() {
+        return members;
+    }
+
+    /** Returns how often that has changed. */
+    long changes() {
+        return changes;
     }
 
     /** Records that a server has started from its disk. */
@@ -69,9 +92,11 @@ final class ServerRules {
     /** Checks a message that a server sends. */
     void sent(int id, Message message) {
         switch (message) {
-            case Message.RequestVote vote -> voted(id, vote.term(), id);
+            case Message.RequestVote vote -> voted(id, vote.term(), vote.from());
             case Message.RequestVoteReply vote when vote.voteGranted() ->
                     voted(id, vote.term(), vote.to());
+            case Message.AppendEntriesReply reply ->
+                    stored.merge(reply.from(), reply.matchIndex(), Math::max);
             default -> {}
         }
     }
@@ -94,6 +119,9 @@ final class ServerRules {
         }
         world.note(node.currentTerm() * 31 + node.commitIndex());
         checkCommits(id, node);
+        if (isJoining) {
+            checkMembers(node);
+        }
         if (node.role() instanceof Leader && ledTerms[id] != node.currentTerm()) {
             ledTerms[id] = node.currentTerm();
             elected(id, node);
@@ -101,6 +129,36 @@ final class ServerRules {
         if (++turns % TURNS_BETWEEN_STATISTICS == 0) {
             checkStatistics(id, server);
         }
+    }
+
+    private void checkMembers(RaftNode node) {
+        stored.merge(node.id(), node.persistedIndex(), Math::max);
+        Configuration next = node.configuration();
+        long index = node.configurationIndex();
+        if (!Set.of(0, 1, 3, 5).contains(next.voters().size())) {
+            world.violated("OddVoters", next.describe());
+        }
+        if (index <= membersIndex
+                || index > node.commitIndex()
+                || next.isJoint()
+                || next.equals(members)) {
+            return;
+        }
+        // The old voters have to store the joint configuration, but not the one after it.
+        if (!isOnMajority(next, index)
+                || (membersIndex > 0 && !isOnMajority(members, membersIndex + 1))) {
+            world.violated(
+                    "ChangesHaveMajorities", members.describe() + " became " + next.describe());
+        }
+        members = next;
+        membersIndex = index;
+        changes++;
+    }
+
+    private boolean isOnMajority(Configuration of, long index) {
+        long count =
+                of.voters().stream().filter(id -> stored.getOrDefault(id, 0L) >= index).count();
+        return 2 * count > of.voters().size();
     }
 
     /** Checks what a server counts, now and then and before it ends. */

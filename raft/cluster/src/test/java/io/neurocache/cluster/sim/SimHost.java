@@ -6,6 +6,7 @@ import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.raft.store.RaftStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,13 @@ public final class SimHost implements ClusterListener {
     private long clockStart;
     private int skewPermille;
 
+    /** The id of the server; 0 until a node that joins has got one. */
+    private int member;
+
+    /** The ID of the Raft directory, and whether a node that has joined has yet to create that. */
+    private long directoryId;
+
+    private boolean isNew;
     private long pausedUntil;
     private int diskMicros;
     private boolean hasLostDisk;
@@ -54,6 +62,7 @@ public final class SimHost implements ClusterListener {
 
     SimHost(int id, ServerLife life, ServerRules rules, Path directory) {
         this.id = id;
+        this.member = id;
         this.plan = life.plan();
         this.network = life.network();
         this.world = network.world();
@@ -72,6 +81,18 @@ public final class SimHost implements ClusterListener {
 
     int id() {
         return id;
+    }
+
+    /**
+     * Returns the id of its server, which differs from that of the host only in {@link
+     * JoiningNodes}.
+     */
+    int member() {
+        return member;
+    }
+
+    long directoryId() {
+        return directoryId;
     }
 
     World world() {
@@ -199,12 +220,20 @@ public final class SimHost implements ClusterListener {
             return;
         }
         network.power(id, true);
+        if (member == 0) {
+            return;
+        }
         disk.setFull(false);
         SimProcess started = new SimProcess(this, new SimRandom(random.nextLong()));
         SimulatedServer created = new SimulatedServer(config(), started, machine);
         process = started;
 
         try {
+            if (isNew) {
+                disk.endAfter(0);
+                RaftStorage.create(started.disk(), directory, member, directoryId);
+                isNew = false;
+            }
             created.start(this, edges.started(id, created));
         } catch (IOException | RuntimeException e) {
             if (started.isAlive()) {
@@ -214,6 +243,7 @@ public final class SimHost implements ClusterListener {
             return;
         }
         server = created;
+        directoryId = created.directoryId();
         isDamagedInUse = false;
         Arrays.setAll(remembered, other -> created.node().reportTo(other).receiverIndex());
         rules.started(id, created.node());
@@ -225,7 +255,7 @@ public final class SimHost implements ClusterListener {
         // A founder that starts with a new disk has to know the others, or it founds a new cluster.
         int known = hasLostDisk ? plan.voters() : plan.founders();
         List<MemberAddress> founders =
-                id > known
+                id > known || member != id
                         ? List.of()
                         : IntStream.rangeClosed(1, known)
                                 .mapToObj(each ->
@@ -238,15 +268,19 @@ public final class SimHost implements ClusterListener {
                         ? ClusterServerConfig.LEASE
                         : Duration.ofMillis(
                                 random.between(tuning().leaseMillis(), 2 * tuning().leaseMillis()));
-        return SimulatedServer.config(
-                        id,
-                        Network.address(id),
-                        founders,
-                        directory,
-                        plan.raft(),
-                        plan.storage(id),
-                        plan.snapshotBytes())
-                .withLease(lease);
+        ClusterServerConfig config =
+                SimulatedServer.config(
+                                member,
+                                Network.address(id),
+                                founders,
+                                directory,
+                                plan.raft(),
+                                plan.storage(member),
+                                plan.snapshotBytes())
+                        .withLease(lease);
+        return plan.isJoining()
+                ? SimulatedServer.withAbsence(config, Duration.ofMillis(plan.absenceMillis()))
+                : config;
     }
 
     /** Kills the process. The kernel notifies the other ends of its connections. */
@@ -300,6 +334,24 @@ public final class SimHost implements ClusterListener {
         rules.replaced(id);
         hasLostDisk = true;
         world.trace("n" + id + " has a new disk");
+    }
+
+    /** Makes this a node with an empty disk, which has to join before its server can start. */
+    void becomeNew(long newDirectoryId) {
+        losePower();
+        disk.replace();
+        rules.replaced(id);
+        network.power(id, true);
+        member = 0;
+        directoryId = newDirectoryId;
+        isNew = true;
+    }
+
+    /** Starts the server of a new node with the id that it has got. */
+    void joined(int newMember) {
+        world.trace("n" + id + " joins as member " + newMember);
+        member = newMember;
+        start();
     }
 
     /** Returns how far another server was, according to this one's disk at its last start. */

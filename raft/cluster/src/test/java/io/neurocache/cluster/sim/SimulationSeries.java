@@ -110,7 +110,8 @@ public abstract class SimulationSeries {
         System.out.println(run(seed, System.out::println));
     }
 
-    private ServerLife.Outcome live(long seed) {
+    /** Like {@link #run}, but a failure names the command for a replay. */
+    protected final ServerLife.Outcome live(long seed) {
         try {
             return run(seed, null);
         } catch (AssertionError | RuntimeException e) {

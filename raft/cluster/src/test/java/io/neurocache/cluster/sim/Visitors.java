@@ -57,9 +57,12 @@ final class Visitors {
 
     /** Starts all visits. */
     void start(SetClient set) {
-        int slowdown = life.edges().tuning().slowdown();
+        int slowdown = life.plan().isJoining() ? 3 : life.edges().tuning().slowdown();
         every(80 * slowdown, set::add);
-        every(20 * slowdown, this::sendAnything);
+        if (!life.plan().isJoining()) {
+            // It would choose roles like an operator.
+            every(20 * slowdown, this::sendAnything);
+        }
         every(500, this::purge);
         if (life.plan().storesObjects()) {
             every(200, this::storeObject);
@@ -157,7 +160,11 @@ final class Visitors {
                     server.sendToLeader(
                             id ->
                                     new EdgeRequest.Place(
-                                            id, host.id(), Long.MAX_VALUE, placed, List.of()),
+                                            id,
+                                            server.node().id(),
+                                            Long.MAX_VALUE,
+                                            placed,
+                                            List.of()),
                             _ -> world.note(host.id())));
         }
     }

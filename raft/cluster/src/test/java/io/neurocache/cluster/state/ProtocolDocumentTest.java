@@ -125,6 +125,7 @@ class ProtocolDocumentTest {
                         "prefetch",
                         "status",
                         "members",
+                        "join",
                         "addMember",
                         "promoteMember",
                         "removeMember",

@@ -130,6 +130,11 @@ public final class Driver {
         return replica.roundTripMicros(member);
     }
 
+    /** Returns the round trip to a member without its disk; 0 if it is unknown. */
+    public long networkRoundTripNanos(int member) {
+        return peers.roundTripNanos(member);
+    }
+
     /** Returns the current election timeout. Safe from any thread. */
     public long electionTimeoutNanos() {
         return replica.electionTimeout().nanos();

@@ -11,13 +11,10 @@ import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -39,8 +36,15 @@ public final class MemberChanges {
     /** How long requests of this server itself may take. */
     private static final long OWN_NANOS = 3_000_000_000L;
 
-    private static final ErrorReply BUSY =
+    /** The reply to a change that has to wait for another one. */
+    public static final ErrorReply BUSY =
             new ErrorReply(ErrorCode.OVERLOADED, "another membership change is in progress");
+
+    /** The reply to a request for one member too many. */
+    public static final ErrorReply FULL =
+            new ErrorReply(
+                    ErrorCode.INVALID_REQUEST,
+                    "a cluster has at most " + Configuration.MAX_MEMBERS + " members");
 
     private static final ErrorReply NOT_CONFIRMED =
             new ErrorReply(ErrorCode.TIMEOUT, "the change was not confirmed in time");
@@ -146,14 +150,23 @@ public final class MemberChanges {
         } else if (sameAddress.isPresent()) {
             reject(request, "n" + sameAddress.getAsInt() + " has this address");
         } else if (now.all().size() >= Configuration.MAX_MEMBERS) {
-            reject(request, "a cluster has at most " + Configuration.MAX_MEMBERS + " members");
+            request.failed(FULL);
         } else {
             int newVoter = isLearner ? HardState.NONE : member;
+            // All addresses are included, as the new member does not know the others.
             begin(
                     request,
                     newVoter,
-                    TargetConfigurations.withLearner(now, member, endpoints, addresses.get()));
+                    byOperator(now, member)
+                            .withLearner(member)
+                            .withAddresses(addresses.get())
+                            .withAddresses(Map.of(member, endpoints)));
         }
+    }
+
+    /** Records that an operator has chosen the role of a member, which may have joined earlier. */
+    private static Configuration byOperator(Configuration members, int member) {
+        return members.withJoins(members.joins().without(member));
     }
 
     private OptionalInt memberAt(String raftAddress) {
@@ -167,7 +180,7 @@ public final class MemberChanges {
     public void promote(int member, Confirmation request) {
         Configuration now = members();
         if (now.learners().contains(member)) {
-            begin(request, HardState.NONE, TargetConfigurations.withVoter(now, member));
+            begin(request, HardState.NONE, byOperator(now, member).withVoter(member));
         } else {
             reject(request, "n" + member + " is not a learner");
         }
@@ -181,8 +194,15 @@ public final class MemberChanges {
         } else if (now.voters().equals(new TreeSet<>(List.of(member)))) {
             reject(request, "n" + member + " is the last voter");
         } else {
-            begin(request, HardState.NONE, TargetConfigurations.without(now, member));
+            begin(request, HardState.NONE, now.without(member));
         }
+    }
+
+    /** Changes the members to any target. Returns whether the change is now in the log. */
+    public boolean change(Configuration target, Confirmation request) {
+        long before = node.configurationIndex();
+        begin(request, HardState.NONE, target);
+        return node.configurationIndex() > before;
     }
 
     /**
@@ -308,7 +328,7 @@ public final class MemberChanges {
             begin(
                     new OwnRequest(what, nowNanos + OWN_NANOS),
                     HardState.NONE,
-                    TargetConfigurations.without(members(), member));
+                    members().without(member));
             return;
         }
         if (!hasCaughtUp(member)) {
@@ -316,7 +336,7 @@ public final class MemberChanges {
         }
         long proposalId = nextId.getAsLong();
         change = new Change(pending.request(), proposalId, Stage.CHANGING, pending.newVoter(), 0);
-        Configuration target = TargetConfigurations.withVoter(members(), pending.newVoter());
+        Configuration target = members().withVoter(member);
         core.accept(new Event.MembersRequested(proposalId, target));
     }
 
@@ -370,52 +390,6 @@ public final class MemberChanges {
         if (pendingTransfer != null && pendingTransfer.request().deadlineNanos() - nowNanos <= 0) {
             transfer = null;
             pendingTransfer.request().failed(NOT_CONFIRMED);
-        }
-    }
-
-    /**
-     * Computes the configuration that a change of one member leads to. The core adds the IDs of the
-     * cluster and its directories, and the joint configuration in between.
-     */
-    static final class TargetConfigurations {
-        private static final SortedSet<Integer> NO_MEMBERS = Collections.emptySortedSet();
-
-        private TargetConfigurations() {}
-
-        /**
-         * Adds a learner. All addresses are included, as the new member does not know the others.
-         */
-        static Configuration withLearner(
-                Configuration now,
-                int member,
-                MemberEndpoints memberEndpoints,
-                Map<Integer, MemberEndpoints> addresses) {
-            SortedSet<Integer> learners = new TreeSet<>(now.learners());
-            learners.add(member);
-            SortedMap<Integer, MemberEndpoints> known = new TreeMap<>(addresses);
-            known.keySet().removeIf(id -> !now.contains(id));
-            known.put(member, memberEndpoints);
-            return new Configuration(now.voters(), NO_MEMBERS, learners, known);
-        }
-
-        /** Makes a learner a voter. */
-        static Configuration withVoter(Configuration now, int member) {
-            SortedSet<Integer> voters = new TreeSet<>(now.voters());
-            SortedSet<Integer> learners = new TreeSet<>(now.learners());
-            voters.add(member);
-            learners.remove(member);
-            return new Configuration(voters, NO_MEMBERS, learners, now.addresses());
-        }
-
-        /** Removes a voter or a learner. */
-        static Configuration without(Configuration now, int member) {
-            SortedSet<Integer> voters = new TreeSet<>(now.voters());
-            SortedSet<Integer> learners = new TreeSet<>(now.learners());
-            SortedMap<Integer, MemberEndpoints> known = new TreeMap<>(now.addresses());
-            voters.remove(member);
-            learners.remove(member);
-            known.remove(member);
-            return new Configuration(voters, NO_MEMBERS, learners, known);
         }
     }
 }

@@ -343,7 +343,7 @@ final class Replica {
                         "n{} members changed at index {}: {}",
                         node.id(),
                         changed.index(),
-                        changed.configuration());
+                        changed.configuration().describe());
                 peers.setConfiguration(changed.configuration());
                 driver.listener().membersChanged();
             }

@@ -60,15 +60,13 @@ public record BootstrapRecord(
      * @param cluster the name of the cluster
      * @param configured the configured initial members; empty if the server waits to be added
      * @param node the node, just started from storage
-     * @throws StorageException if the record belongs to another cluster, or names other members and
-     *     the log does not agree with the settings
+     * @throws StorageException if the record belongs to another cluster, or names other members
+     *     while the log has no configuration
      */
     public static void check(
             Disk disk, Path directory, String cluster, Configuration configured, RaftNode node)
             throws IOException {
-        // The members according to the log; empty if the log has no configuration.
-        Configuration present =
-                node.configurationIndex() > 0 ? node.configuration() : Configuration.EMPTY;
+
         Path file = directory.resolve(NAME);
         BootstrapRecord record =
                 new BootstrapRecord(cluster, configured.voters(), configured.learners());
@@ -85,26 +83,16 @@ public record BootstrapRecord(
                     StorageException.Kind.FOREIGN_FILE,
                     directory + " belongs to cluster " + found.cluster + ", not to " + cluster);
         }
-        // Once the log has a configuration, it decides who votes. The settings matter only before,
-        // but should name another member: if not, they may be those of another cluster. The server
-        // may have missed changes. A log that is being repaired may lack the configuration, and
-        // the server cannot be elected.
-        long known = configured.all().stream().filter(present::contains).count();
-        boolean agrees =
-                !isConfigured
-                        || node.isRepairing()
-                        || record.equals(found)
-                        || configured.all().equals(present.all())
-                        || known > 1;
-        if (!agrees) {
+        // Once the log has a configuration, the settings no longer decide who votes. A log that is
+        // being repaired may lack it, but then the server cannot be elected.
+        boolean settingsCount =
+                isConfigured && node.configurationIndex() == 0 && !node.isRepairing();
+        if (settingsCount && !record.equals(found)) {
             throw new StorageException(
                     StorageException.Kind.FOREIGN_FILE,
                     directory
                             + " was bootstrapped with "
                             + found.names()
-                            + (present.all().isEmpty()
-                                    ? ""
-                                    : " and now has the members " + names(present.all(), ""))
                             + ", but the configuration names "
                             + record.names());
         }

@@ -2,6 +2,7 @@ package io.neurocache.raft.store;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Joins;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Payload;
 import java.nio.BufferUnderflowException;
@@ -86,7 +87,10 @@ final class Payloads {
                             + utf8(memberEndpoints.raft()).length
                             + utf8(memberEndpoints.service()).length;
         }
-        return length;
+        int joins = configuration.joins().directories().size();
+        return configuration.joins().equals(Joins.NONE)
+                ? length
+                : length + 2 * Integer.BYTES + (Integer.BYTES + Long.BYTES) * joins;
     }
 
     static void put(ByteBuffer target, Configuration configuration) {
@@ -101,9 +105,16 @@ final class Payloads {
                     put(target, memberEndpoints.raft());
                     put(target, memberEndpoints.service());
                 });
-        target.putInt(configuration.directoryIds().size());
-        configuration.directoryIds().forEach((id, each) -> target.putInt(id).putLong(each));
+        put(target, configuration.directoryIds());
         target.putLong(configuration.clusterId());
+        if (!configuration.joins().equals(Joins.NONE)) {
+            put(target.putInt(configuration.joins().lastId()), configuration.joins().directories());
+        }
+    }
+
+    private static void put(ByteBuffer target, SortedMap<Integer, Long> directories) {
+        target.putInt(directories.size());
+        directories.forEach((id, each) -> target.putInt(id).putLong(each));
     }
 
     private static void put(ByteBuffer target, String text) {
@@ -121,7 +132,7 @@ final class Payloads {
     }
 
     /**
-     * Reads a configuration written by {@link #put}.
+     * Reads a configuration written by {@link #put}, which must end at the buffer's limit.
      *
      * @throws IllegalArgumentException if it is invalid
      */
@@ -133,7 +144,10 @@ final class Payloads {
                     ids(source),
                     addresses(source),
                     directories(source),
-                    source.getLong());
+                    source.getLong(),
+                    source.hasRemaining()
+                            ? new Joins(source.getInt(), directories(source))
+                            : Joins.NONE);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a configuration is truncated", e);
         }

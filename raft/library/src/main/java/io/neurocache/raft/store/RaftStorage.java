@@ -83,6 +83,20 @@ public final class RaftStorage implements AutoCloseable {
     }
 
     /**
+     * Creates the directory of a node that has joined a cluster, with the ID by which that cluster
+     * knows it. Never use an ID twice, or the loss of a voter's disk goes unnoticed.
+     *
+     * @param directory is absent or empty
+     */
+    public static void create(Disk disk, Path directory, int nodeId, long directoryId)
+            throws IOException {
+        Check.argument(directoryId >= 1, "a directory ID must be at least 1", directoryId);
+        Path absolute = StorageOpening.prepare(disk, directory);
+        Check.state(HardStateFiles.isAbsent(disk, absolute), "the directory has Raft data");
+        HardStateFiles.create(disk, absolute, nodeId, directoryId).close();
+    }
+
+    /**
      * Opens the directory of a node, or creates it. Takes time proportional to the size of the log,
      * and to create a first segment if the log is new.
      *

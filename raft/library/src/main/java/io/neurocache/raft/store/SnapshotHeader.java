@@ -92,7 +92,7 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
     }
 
     private static SnapshotHeader decoded(ByteBuffer bytes, Path path) throws StorageException {
-        bytes.position(FIXED_BYTES + Integer.BYTES);
+        bytes.position(FIXED_BYTES + Integer.BYTES).limit(bytes.capacity() - Integer.BYTES);
         long id = bytes.getLong();
         long index = bytes.getLong();
         long term = bytes.getLong();

@@ -38,6 +38,7 @@ import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Joins;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.wire.Encoded.As;
 import java.io.IOException;
@@ -89,6 +90,9 @@ public final class JsonRecords {
 
         @Default
         long clusterId();
+
+        @Default("{\"lastId\":0,\"directories\":{}}")
+        Joins joins();
     }
 
     private JsonRecords() {}

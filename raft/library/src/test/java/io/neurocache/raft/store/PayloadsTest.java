@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
+import io.neurocache.raft.Joins;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.Payload;
 import java.nio.ByteBuffer;
@@ -33,6 +34,12 @@ class PayloadsTest {
                         new Payload.Noop(),
                         new Payload.Command(ByteString.utf8("{}")),
                         new Payload.Reconfigure(JOINT),
+                        new Payload.Reconfigure(
+                                JOINT.withJoins(
+                                        new Joins(
+                                                5,
+                                                new TreeMap<>(
+                                                        java.util.Map.of(5, Long.MAX_VALUE))))),
                         new Payload.Reconfigure(Configuration.EMPTY),
                         new Payload.Reconfigure(Configuration.of(List.of(1, 2, 3))))) {
             byte[] bytes = Payloads.bytes(payload).array();

@@ -1,0 +1,263 @@
+package io.neurocache.cluster.server;
+
+import io.neurocache.cluster.protocol.JoiningNode;
+import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.raft.Configuration;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.Joins;
+import io.neurocache.raft.Leader;
+import io.neurocache.raft.MemberEndpoints;
+import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.server.Confirmation;
+import io.neurocache.raft.server.Driver;
+import io.neurocache.raft.server.MemberChanges;
+import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.ErrorReply;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's management of the members: serves requests that change them, watches them, and
+ * carries out what the {@link Autopilot} decides. Event loop only.
+ *
+ * <p>A node that joins is identified by its directory, which the configuration records together
+ * with its id. So any later leader gives the same reply to a retry. A new directory always gets a
+ * new id, and never inherits votes, a lease or pending purges.
+ */
+final class Membership {
+    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+
+    private static final long OBSERVE_NANOS = 250_000_000;
+    private static final long CHANGE_TIMEOUT_NANOS = 10_000_000_000L;
+
+    private final Driver driver;
+    private final RaftNode node;
+    private final ReplicatedState state;
+    private final Duration maxAbsence;
+    private Map<Integer, Observation> observations = Map.of();
+    private long observedNanos;
+
+    private record Observation(Autopilot.State state, long sinceNanos) {}
+
+    Membership(Driver driver, ReplicatedState state, Duration maxAbsence) {
+        this.driver = driver;
+        this.node = driver.node();
+        this.state = state;
+        this.maxAbsence = maxAbsence;
+    }
+
+    /** Serves a request, or redirects it if this server does not lead. */
+    void serve(MemberRequest request, PendingRequest pending) {
+        MemberChanges changes = driver.changes(pending);
+        if (changes == null) {
+            return;
+        }
+        switch (request) {
+            case MemberRequest.Join(long _, JoiningNode joining) -> join(changes, joining, pending);
+            case MemberRequest.AddMember add ->
+                    changes.add(
+                            add.member(),
+                            new MemberEndpoints(add.raft(), add.edge()),
+                            add.learner(),
+                            pending);
+            case MemberRequest.PromoteMember promote -> changes.promote(promote.member(), pending);
+            case MemberRequest.RemoveMember(long _, int member) ->
+                    observe(pending.receivedNanos())
+                            .without(member)
+                            .ifPresentOrElse(
+                                    target -> changes.change(target, pending),
+                                    () -> changes.remove(member, pending));
+            case MemberRequest.TransferLeader transfer ->
+                    changes.transferLeadership(transfer.member(), pending);
+        }
+    }
+
+    // ---- Nodes that join.
+
+    private void join(MemberChanges changes, JoiningNode joining, PendingRequest pending) {
+        Configuration members = node.configuration();
+        int id = idOf(joining);
+        var endpoints = new MemberEndpoints(joining.raft(), joining.edge());
+        if (!isSettled()) {
+            pending.failed(MemberChanges.BUSY);
+        } else if (joining.clusterId() != 0 && joining.clusterId() != members.clusterId()) {
+            pending.reject(ErrorCode.INVALID_REQUEST, "this node has data of another cluster");
+        } else if (!members.contains(id) && !members.joins().contains(id)) {
+            admit(changes, joining, pending);
+        } else if (!members.contains(id) || !isSameNode(id, joining)) {
+            pending.reject(
+                    ErrorCode.NOT_FOUND,
+                    "n" + id + " was removed; it can join again with an empty data directory");
+        } else if (endpoints.equals(driver.addresses().get(id))) {
+            pending.confirmed(0);
+        } else if (changes.change(withAddress(members, id, endpoints), pending)) {
+            log.info("n{} moved to {}", id, joining.raft());
+        }
+    }
+
+    /** Returns whether the configuration is committed, and the lease holders before it known. */
+    private boolean isSettled() {
+        return !node.configuration().isJoint()
+                && state.kv().appliedIndex() >= node.configurationIndex();
+    }
+
+    /** Returns the id that a node has, or {@link HardState#NONE} if it is new. */
+    int idOf(JoiningNode joining) {
+        Configuration members = node.configuration();
+        return joining.member() != HardState.NONE
+                ? joining.member()
+                : Stream.of(members.joins().directories(), members.directoryIds())
+                        .flatMap(directories -> directories.entrySet().stream())
+                        .filter(each -> each.getValue() == joining.directoryId())
+                        .map(Map.Entry::getKey)
+                        .findFirst()
+                        .orElse(HardState.NONE);
+    }
+
+    private boolean isSameNode(int id, JoiningNode joining) {
+        Configuration members = node.configuration();
+        Long directoryId =
+                members.joins().directories().getOrDefault(id, members.directoryIds().get(id));
+        // The directory of a learner that an operator added is not recorded.
+        return directoryId == null ? hasAddress(id, joining) : directoryId == joining.directoryId();
+    }
+
+    private boolean hasAddress(int member, JoiningNode joining) {
+        MemberEndpoints known = driver.addresses().get(member);
+        return known != null && known.raft().equals(joining.raft());
+    }
+
+    /** Adds a new node as a learner, or one that was dropped. */
+    private void admit(MemberChanges changes, JoiningNode joining, PendingRequest pending) {
+        Configuration members = node.configuration();
+        for (int other : members.all().stream().filter(id -> hasAddress(id, joining)).toList()) {
+            if (other == node.id() || !members.joins().contains(other)) {
+                pending.reject(ErrorCode.INVALID_REQUEST, "n" + other + " has this address");
+                return;
+            } else if (node.isResponsive(other)) {
+                // It may have ended a moment ago.
+                pending.reject(ErrorCode.OVERLOADED, "n" + other + " still runs at this address");
+                return;
+            }
+        }
+        if (members.all().size() >= Configuration.MAX_MEMBERS) {
+            pending.failed(MemberChanges.FULL);
+            return;
+        }
+        boolean isNew = joining.member() == HardState.NONE;
+        int id = isNew ? nextId(members) : joining.member();
+        Joins listed = joinsWithRoom(members).with(id, joining.directoryId());
+        Configuration target =
+                withAddress(
+                        members.withLearner(id),
+                        id,
+                        new MemberEndpoints(joining.raft(), joining.edge()));
+        if (changes.change(
+                target.withJoins(isNew ? new Joins(id, listed.directories()) : listed), pending)) {
+            String host = joining.host().isEmpty() ? "" : " (" + joining.host() + ")";
+            log.info("n{}{} at {} joins as a learner", id, host, joining.raft());
+        }
+    }
+
+    /**
+     * Returns the id after the last one. At the end it starts again, and skips the ids of members,
+     * of removed nodes, and of nodes that purges may still wait for. These are a few hundred.
+     */
+    private int nextId(Configuration members) {
+        int id = members.joins().lastId() == 0 ? members.all().last() : members.joins().lastId();
+        do {
+            id = id % JoiningNode.MAX_ID + 1;
+        } while (members.contains(id)
+                || members.joins().contains(id)
+                || state.kv().leaseHolder(id) != null);
+        return id;
+    }
+
+    /** Returns the list of joins with space for one more. A node that was alone is added to it. */
+    private Joins joinsWithRoom(Configuration members) {
+        Joins joins = members.joins();
+        for (int id : members.joins().directories().keySet()) {
+            if (joins.directories().size() > Joins.MAX_DIRECTORIES - 2 && !members.contains(id)) {
+                joins = joins.without(id);
+            }
+        }
+        return members.all().size() == 1 ? joins.with(node.id(), driver.directoryId()) : joins;
+    }
+
+    /** Sets a member's address. All others are included, as a node that joined knows no other. */
+    private Configuration withAddress(Configuration members, int id, MemberEndpoints endpoints) {
+        return members.withAddresses(driver.addresses()).withAddresses(Map.of(id, endpoints));
+    }
+
+    // ---- The autopilot.
+
+    /** Starts to watch the members from scratch, as this server has not seen them for a while. */
+    void becameLeader(long nowNanos) {
+        observations = Map.of();
+        observedNanos = nowNanos;
+    }
+
+    /** Watches the members, and starts the change that is due. */
+    void tick(long nowNanos) {
+        if (!(node.role() instanceof Leader)
+                || node.configuration().joins().directories().isEmpty()
+                || nowNanos - observedNanos < OBSERVE_NANOS) {
+            return;
+        }
+        Autopilot autopilot = observe(nowNanos);
+        if (isSettled()) {
+            autopilot.decide().ifPresent(decision -> carryOut(decision, nowNanos));
+        }
+    }
+
+    private Autopilot observe(long nowNanos) {
+        Configuration members = node.configuration().withoutOutgoing();
+        Map<Integer, Observation> latest = new HashMap<>();
+        Map<Integer, Autopilot.Peer> peers = new HashMap<>();
+        for (int id : members.all().stream().filter(each -> each != node.id()).toList()) {
+            Autopilot.State now = stateOf(id);
+            Observation before = observations.get(id);
+            long since = before != null && before.state() == now ? before.sinceNanos() : nowNanos;
+            Duration duration = Duration.ofNanos(nowNanos - since);
+            latest.put(id, new Observation(now, since));
+            peers.put(id, new Autopilot.Peer(now, duration, driver.networkRoundTripNanos(id)));
+        }
+        observations = latest;
+        observedNanos = nowNanos;
+        return new Autopilot(members, node.id(), peers, maxAbsence);
+    }
+
+    private Autopilot.State stateOf(int member) {
+        if (!node.isResponsive(member)) {
+            return Autopilot.State.AWAY;
+        }
+        return node.isCaughtUp(member) ? Autopilot.State.CAUGHT_UP : Autopilot.State.BEHIND;
+    }
+
+    private void carryOut(Autopilot.Decision decision, long nowNanos) {
+        OwnChange change = new OwnChange(nowNanos + CHANGE_TIMEOUT_NANOS);
+        MemberChanges changes = driver.changes(change);
+        if (changes != null && changes.change(decision.target(), change)) {
+            log.info("autopilot: {}", decision.text());
+            // A dropped member may join again before the next observation.
+            observations.keySet().retainAll(decision.target().all());
+        }
+    }
+
+    /** A change by the autopilot, which decides again if it fails. */
+    private record OwnChange(long deadlineNanos) implements Confirmation {
+        @Override
+        public void confirmed(long index) {
+            log.debug("autopilot: the change is committed");
+        }
+
+        @Override
+        public void failed(ErrorReply reason) {
+            log.debug("autopilot: the change failed: {}", reason.message());
+        }
+    }
+}
