@@ -59,3 +59,24 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, job: neurocache, instance: n2 }
             exp_annotations: { summary: "n2 has no lease: it may serve purged pages, and serves no uploads." }
+
+  - name: a disk fills up
+    interval: 1m
+    input_series:
+      - series: 'neurocache_problems{job="neurocache", instance="n1", severity="error", kind="disk-full"}'
+        values: "1x20"
+      - series: 'neurocache_problems{job="neurocache", instance="n1", severity="warning", kind="backup-failed"}'
+        values: "1x20"
+      - series: 'neurocache_problems{job="neurocache", instance="n2", severity="error"}'
+        values: "0x20"
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: NeuroCacheProblem
+        exp_alerts:
+          - exp_labels: { severity: page, job: neurocache, instance: n1, kind: disk-full }
+            exp_annotations: { summary: "n1 reports the problem disk-full." }
+      - eval_time: 16m
+        alertname: NeuroCacheWarning
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: neurocache, instance: n1, kind: backup-failed }
+            exp_annotations: { summary: "n1 reports the problem backup-failed." }

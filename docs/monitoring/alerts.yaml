@@ -45,6 +45,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no lease: it may serve purged pages, and serves no uploads."
 
+      # These two cover every kind of problem, also future ones.
+      - alert: NeuroCacheProblem
+        expr: neurocache_problems{severity="error"} > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.kind }}."
+
+      - alert: NeuroCacheWarning
+        expr: neurocache_problems{severity="warning"} > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.kind }}."
+
       - alert: NeuroCacheSlowHits
         expr: |
           histogram_quantile(0.99, sum by (instance, le) (

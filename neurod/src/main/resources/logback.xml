@@ -30,6 +30,8 @@
     <maxSize>1000</maxSize>
   </appender>
 
+  <!-- It warns about clients that are gone before TLS is closed. -->
+  <logger name="io.netty.handler.ssl.SslHandler" level="ERROR"/>
   <logger name="io.neurocache" level="${neuro.log.level:-INFO}"/>
 
   <!-- Libraries speak up only when something is wrong; Netty's DEBUG is a page for each frame. -->

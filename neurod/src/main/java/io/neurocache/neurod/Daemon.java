@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  *   SIGHUP, or POST /admin/reload
  *                reload origins.yaml, the certificate, and the Raft port's secret and certificate;
  *                all or nothing
+ *   every 2 s    the same if one of these files has changed
  *   every hour   renew development certificates that expire soon, read certificate files again
  *   every 10 s   release unused heap, save what eviction has learned
  *   SIGTERM      /health returns 503, responses have Connection: close -> {@link DrainDelay} ->
@@ -233,8 +234,8 @@ public final class Daemon {
         long renewedNanos = System.nanoTime();
         long maintainedNanos = renewedNanos;
         while (true) {
-            long waitNanos = maintainedNanos + MAINTENANCE_PERIOD.toNanos() - System.nanoTime();
-            @Nullable Request request = requests.poll(waitNanos, TimeUnit.NANOSECONDS);
+            @Nullable Request request =
+                    requests.poll(Reloader.WATCH_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
             if (request == Request.STOP) {
                 return;
             }
@@ -252,6 +253,8 @@ public final class Daemon {
                 } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();
                     reloader.renew();
+                } else {
+                    reloader.reloadIfChanged();
                 }
                 if (!reloader.isOpen()) {
                     reloader.openIfConfigured();

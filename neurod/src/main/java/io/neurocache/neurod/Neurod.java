@@ -9,6 +9,7 @@ import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,10 @@ public final class Neurod {
             Signals.handle("TERM", () -> Runtime.getRuntime().halt(ExitCode.OK));
             Signals.handle("HUP", () -> {});
         }
+        // A peer's or an origin's name gets another address when its pod restarts. The defaults are
+        // 30 s and 10 s.
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         Neurod program = new Neurod(System.out, System.err, Node::new);
         System.exit(program.run(List.of(args), System.getenv()));
     }

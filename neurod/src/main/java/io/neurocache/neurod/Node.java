@@ -201,10 +201,16 @@ final class Node implements AutoCloseable {
             events.start(edge, metrics::sample);
             open.add("metrics", metrics::close);
             open.add("events", events.bus()::stop);
+            settings.snapshots().ifPresent(directory -> startBackups(directory, open));
 
             publish(settings.origins(), certificates.own());
             open.moveTo(parts);
         }
+    }
+
+    private void startBackups(Path directory, Closers open) {
+        Backups backups = new Backups(directory, settings.id(), Backups.RESERVE_BYTES);
+        open.add("backups", backups.start(raft::takeSnapshot, metrics.health()::backedUp));
     }
 
     private Edge openEdge(

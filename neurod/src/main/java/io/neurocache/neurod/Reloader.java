@@ -20,6 +20,7 @@ import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,14 @@ final class Reloader {
     private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
     private static final String INTERNAL_ERROR = "internal error; see the log of this node";
 
+    /** A changed file is used once it has had the same content for this long. */
+    static final Duration WATCH_PERIOD = Duration.ofSeconds(2);
+
+    /** A failed reload is repeated after this many polls: it may only lack a file or disk space. */
+    private static final int RETRY_POLLS = 15;
+
     private final Settings settings;
+    private final FileWatch watch;
     private final Node node;
     private final ConfigGate gate;
     private final CertificateLoader loader;
@@ -59,6 +67,12 @@ final class Reloader {
     private boolean hasFollowed;
 
     private boolean isCaughtUp;
+
+    /** Why the last reload or change has failed; empty if it has not. */
+    private List<String> errors = List.of();
+
+    private int pollsSinceError;
+    private long polledNanos = System.nanoTime();
 
     /** Reads the certificates of the node and its sites, and renews those that it issues itself. */
     @FunctionalInterface
@@ -82,7 +96,12 @@ final class Reloader {
         this.settings = settings;
         this.node = node;
         this.gate = node.cluster.configGate();
-        this.loader = loader;
+        this.watch = new FileWatch(settings.files(settings.origins()), settings.readAt());
+        this.loader =
+                next -> {
+                    watch.watch(settings.files(next));
+                    return loader.load(next);
+                };
         this.origins = settings.origins();
         this.certificates = certificates;
         gate.follow(() -> {
@@ -188,8 +207,31 @@ final class Reloader {
         activeVersion = shared.number();
     }
 
+    /** Reads all files again if one has changed, and now and then after an error. */
+    void reloadIfChanged() throws InterruptedException {
+        if (System.nanoTime() - polledNanos < WATCH_PERIOD.toNanos()) {
+            return;
+        }
+        boolean isDue =
+                switch (watch.poll()) {
+                    case CHANGED -> true;
+                    case CHANGING -> false;
+                    case UNCHANGED -> !errors.isEmpty() && ++pollsSinceError == RETRY_POLLS;
+                };
+        polledNanos = System.nanoTime();
+        if (isDue) {
+            reload(errors);
+        }
+    }
+
     /** Reads all files again. */
     void reload() throws InterruptedException {
+        reload(List.of());
+    }
+
+    private void reload(List<String> logged) throws InterruptedException {
+        watch.accept();
+        pollsSinceError = 0;
         try {
             Origins next = readOrigins();
             PortSecurity security = settings.raftSecurity().read();
@@ -210,12 +252,17 @@ final class Reloader {
                 node.clusterConfig.report(shared.number(), ignoredChanges());
             }
         } catch (ConfigException e) {
-            e.errors().forEach(error -> LOG.warn("reload failed: {}", error));
-            LOG.warn("reload failed, keeping the old configuration");
-            failed(e.errors());
+            if (!e.errors().equals(logged)) {
+                e.errors().forEach(error -> LOG.warn("reload failed: {}", error));
+                LOG.warn("reload failed, keeping the old configuration");
+                failed(e.errors());
+            }
         } catch (IOException e) {
-            LOG.warn("reload failed, keeping the old configuration: {}", e.getMessage());
-            failed(List.of(String.valueOf(e.getMessage())));
+            List<String> error = List.of(String.valueOf(e.getMessage()));
+            if (!error.equals(logged)) {
+                LOG.warn("reload failed, keeping the old configuration: {}", e.getMessage());
+                failed(error);
+            }
         } catch (RuntimeException | Error e) {
             LOG.error("reload failed with an internal error, keeping the old configuration", e);
             failed(List.of(INTERNAL_ERROR));
@@ -297,6 +344,7 @@ final class Reloader {
                 node.wasConfigured || isOpen() ? routes : Routes.PENDING, nextCertificates);
         origins = next;
         certificates = nextCertificates;
+        errors = List.of();
         if (isOpen()) {
             node.certificateManager.configure(next.acme(), security.secret());
         }
@@ -309,13 +357,14 @@ final class Reloader {
         node.events.bus().publish(new EventBody.Reload(true, changed, ""));
         node.operators.reloads().succeeded(needsRestart(next));
         LOG.info(
-                "active configuration: {} routes{}, certificate valid until {}",
+                "active configuration: {} routes{}",
                 routes.all().size(),
-                next.file().isEmpty() ? "" : " from " + next.file(),
-                certificates.own().expiresAt());
+                next.file().isEmpty() ? "" : " from " + next.file());
     }
 
-    private void failed(List<String> errors) {
+    private void failed(List<String> reasons) {
+        errors = reasons;
+        pollsSinceError = 0;
         node.metrics.health().reloadFailed(errors.getFirst());
         node.events.bus().publish(new EventBody.Reload(false, "", errors.getFirst()));
         node.operators.reloads().failed(errors);

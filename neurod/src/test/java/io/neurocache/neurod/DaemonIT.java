@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,6 +23,7 @@ import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.neurod.process.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -35,6 +37,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -358,6 +362,18 @@ final class DaemonIT {
     }
 
     @Test
+    void aDailySnapshotHasTheStateOfTheCluster() throws Exception {
+        Path snapshots = settings().snapshots().orElseThrow();
+        try (Running running = startWithClusterConfig(TWO_ROUTES)) {
+            new Backups(snapshots, 1, 0).save(LocalDate.EPOCH, running.node.raft::takeSnapshot);
+        }
+        Path saved = directory.resolve("data/snapshots/n1-1970-01-01.snap");
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(saved))) {
+            assertTrue(new String(in.readAllBytes(), UTF_8).contains(TWO_ROUTES));
+        }
+    }
+
+    @Test
     void stopsGracefully() throws Exception {
         try (Running running = start()) {
             running.daemon.requestStop();
@@ -408,14 +424,18 @@ final class DaemonIT {
     }
 
     @Test
-    void aReloadAppliesNewRoutes() throws Exception {
+    void aChangedFileIsUsedWithoutASignal() throws Exception {
         try (Running running = start()) {
+            writeOrigins("origins: 5");
+            running.awaitReloadError();
             writeOrigins(TWO_ROUTES);
-
-            running.daemon.requestReload();
-
             Await.until(() -> running.routes() == 2, log.list::toString);
         }
+        assertEquals(
+                1,
+                log.list.stream()
+                        .filter(e -> e.getFormattedMessage().contains("keeping the old"))
+                        .count());
     }
 
     @Test

@@ -46,7 +46,7 @@ final class DiagnosticsApi {
                 ProcessStatus.openFiles(),
                 ProcessStatus.maxFiles(),
                 disk,
-                ProcessStatus.kernelBytes("meminfo", "MemAvailable"));
+                ProcessStatus.availableBytes());
     }
 
     /**

@@ -91,6 +91,12 @@ public final class Options {
         Value dataDir = Value.NONE;
 
         @Option(
+                names = "--snapshot-dir",
+                paramLabel = "DIR",
+                description = "Daily snapshots, or off. Default: snapshots in --data-dir.")
+        Value snapshotDir = Value.NONE;
+
+        @Option(
                 names = "--raft-listen",
                 paramLabel = "HOST:PORT",
                 description =

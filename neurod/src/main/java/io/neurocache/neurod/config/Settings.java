@@ -8,11 +8,19 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.raft.auth.SecurityFiles;
+import io.neurocache.raft.auth.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * @param drainDelay how long a stopping node keeps listening after the last visitor's request
  * @param log the log settings
  * @param accessLog where the access log is written; empty if it is off
+ * @param snapshots the directory of the daily snapshots; empty if they are off
+ * @param readAt the time before the files were read
  */
 public record Settings(
         int id,
@@ -57,7 +67,9 @@ public record Settings(
         Origins origins,
         Duration drainDelay,
         LogSettings log,
-        Optional<AccessLogSettings> accessLog) {
+        Optional<AccessLogSettings> accessLog,
+        Optional<Path> snapshots,
+        Instant readAt) {
 
     /** The copy of the cluster's origins.yaml in the data directory. */
     private static final String CLUSTER_ORIGINS = "origins.yaml";
@@ -132,6 +144,23 @@ public record Settings(
         errors.rename(name, CLUSTER_ORIGINS);
         errors.throwIfAny();
         return parsed;
+    }
+
+    /** Returns the operator's files that a reload reads with this content of origins.yaml. */
+    public Set<Path> files(Origins sites) {
+        List<CertificateSource> sources = new ArrayList<>(sites.certificates().values());
+        sources.add(certificates);
+        Set<Path> files = new HashSet<>(sites.clientAuthorities().values());
+        for (CertificateSource source : sources) {
+            if (source instanceof CertificateSource.Files(Path certificate, Path key)) {
+                Collections.addAll(files, certificate, key);
+            }
+        }
+        if (raftSecurity.tls() instanceof TlsFiles(Path certificate, Path key, Path authority)) {
+            Collections.addAll(files, certificate, key, authority);
+        }
+        Stream.of(originsFile, raftSecurity.secret()).filter(Objects::nonNull).forEach(files::add);
+        return files;
     }
 
     /** Returns the sites and the routes to origins. */

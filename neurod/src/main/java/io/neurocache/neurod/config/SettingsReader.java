@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,7 @@ final class SettingsReader {
 
     private static final Duration MAX_DRAIN_DELAY = Duration.ofMinutes(10);
 
+    private final Instant readAt = Instant.now();
     private final Options options;
     private final ConfigErrors configErrors = new ConfigErrors();
 
@@ -89,7 +91,9 @@ final class SettingsReader {
                                 Values.duration(Duration.ZERO, MAX_DRAIN_DELAY),
                                 listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY),
                         log(),
-                        accessLog(dataDirectory, origins));
+                        accessLog(dataDirectory, origins),
+                        snapshots(dataDirectory),
+                        readAt);
         String rejection = settings.reject(origins);
         if (hasOrigins && !rejection.isEmpty()) {
             String source = options.cache.origins.source();
@@ -269,6 +273,13 @@ final class SettingsReader {
         LogSettings.Format format = choice(options.log.logFormat, LogSettings.Format.PLAIN);
         LogSettings defaults = LogSettings.parse("info", format);
         return value(options.log.logLevel, text -> LogSettings.parse(text, format), defaults);
+    }
+
+    private Optional<Path> snapshots(Path dataDirectory) {
+        Options.Value option = options.node.snapshotDir;
+        return "off".equals(option.text())
+                ? Optional.empty()
+                : Optional.of(value(option, Values::path, dataDirectory.resolve("snapshots")));
     }
 
     private Optional<AccessLogSettings> accessLog(Path dataDirectory, Origins origins) {

@@ -28,6 +28,7 @@ record Finding(
         CERTIFICATE_EXPIRING(Severity.WARNING, 1),
         RELOAD_FAILED(Severity.WARNING, 0),
         RESTART_NEEDED(Severity.WARNING, 0),
+        BACKUP_FAILED(Severity.WARNING, 0),
         ACCESS_LOG_DROPPING(Severity.WARNING, 1);
 
         final long toleratedMillis;

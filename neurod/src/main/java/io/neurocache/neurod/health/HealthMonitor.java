@@ -28,6 +28,7 @@ public final class HealthMonitor {
     private final NodeCheck node;
     private volatile Reload reload;
     private volatile boolean needsRestart;
+    private volatile String backupError = "";
 
     /**
      * The last reload of the configuration.
@@ -82,6 +83,12 @@ public final class HealthMonitor {
         } else {
             ended.add(Finding.id(Kind.RESTART_NEEDED, ""));
         }
+        if (!backupError.isEmpty()) {
+            findings.add(
+                    Kind.BACKUP_FAILED.of(
+                            "The daily snapshot was not saved: " + backupError + ".",
+                            "Free some space, or choose another --snapshot-dir."));
+        }
         tracker.update(findings, ended, System.currentTimeMillis());
     }
 
@@ -110,6 +117,11 @@ public final class HealthMonitor {
     public void reloaded(boolean hasOtherListeners) {
         needsRestart = hasOtherListeners;
         reload = new Reload("", System.currentTimeMillis());
+    }
+
+    /** The daily snapshot was saved, unless the error is not empty. */
+    public void backedUp(String error) {
+        backupError = error;
     }
 
     /** The configuration could not be reloaded, so the old one remains active. */

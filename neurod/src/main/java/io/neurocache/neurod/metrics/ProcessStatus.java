@@ -21,7 +21,7 @@ public final class ProcessStatus {
      *
      * @param file below /proc, such as self/status or meminfo
      */
-    public static @Nullable Long kernelBytes(String file, String name) {
+    static @Nullable Long kernelBytes(String file, String name) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc", file))) {
                 if (line.startsWith(name + ":")) {
@@ -32,6 +32,19 @@ public final class ProcessStatus {
         } catch (IOException _) {
             return null; // Missing on other systems, and unreadable in some containers.
         }
+    }
+
+    /**
+     * Returns the memory that is left for the slab's pages: on the machine, and within the limit of
+     * the cgroup. The JVM's own figure would count those pages as used.
+     */
+    public static @Nullable Long availableBytes() {
+        Long machine = kernelBytes("meminfo", "MemAvailable");
+        Long own = kernelBytes("self/status", "RssAnon");
+        if (machine != null && own != null && SYSTEM instanceof UnixOperatingSystemMXBean unix) {
+            return Math.min(machine, Math.max(0, unix.getTotalMemorySize() - own));
+        }
+        return machine;
     }
 
     /** Returns the number of open files and sockets. */

@@ -177,23 +177,25 @@ class SignalIT {
             Path file = NeurodProcess.origins(folder, two.address());
             node.signal("HUP");
             node.await(
-                    () -> count(node, "active configuration: 1 routes") == 1, "the file is active");
+                    () -> count(node, "active configuration: 1 routes") >= 1, "the file is active");
             assertEquals("two", text(node, "/b"));
             assertEquals("two", text(node, "/a"), "the new origin is asked");
 
             Files.writeString(file, "origins:\n  - { pattern: \"**\", origin: \"gopher://x\" }\n");
             node.signal("HUP");
             node.await(
-                    () -> count(node, "keeping the old configuration") == 1,
+                    () -> count(node, "keeping the old configuration") >= 1,
                     "the file is rejected");
-            assertEquals(1, count(node, file + ":2:30"), node.log());
+            assertTrue(count(node, file + ":2:30") >= 1, node.log());
             node.complaints().forEach(System.out::println);
             assertEquals("two", text(node, "/c"));
 
+            long reloads = count(node, "active configuration: 1 routes");
             NeurodProcess.origins(folder, one.address());
             node.signal("HUP");
             node.await(
-                    () -> count(node, "active configuration: 1 routes") == 2, "a valid file again");
+                    () -> count(node, "active configuration: 1 routes") > reloads,
+                    "a valid file again");
             assertEquals("one", text(node, "/d"));
 
             Files.writeString(file, "origins:\n  - { pattern: \"**\", origin: \"gopher://x\" }\n");

@@ -44,7 +44,7 @@ public final class HostResolver implements AutoCloseable {
     private static final int MAX_QUEUED = 256;
     private static final int MAX_REMEMBERED = 1024;
 
-    /** Short, because the JVM also caches results, by default for 30 s. */
+    /** Short, because the JVM also caches results. */
     private static final long KNOWN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long UNKNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);

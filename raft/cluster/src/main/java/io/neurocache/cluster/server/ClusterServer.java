@@ -8,10 +8,12 @@ import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.Environment;
 import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.raft.server.RaftServer;
@@ -19,6 +21,7 @@ import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.PeerFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -26,7 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -41,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * methods are safe from any thread.
  */
 public final class ClusterServer implements ClusterAccess, AutoCloseable {
+    private static final int SNAPSHOT_MINUTES = 30;
     private static final Reply NOT_RUNNING =
             new Reply.Failed(ErrorCode.NO_LEADER, "this Raft server is not running");
 
@@ -144,6 +151,30 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
             done.complete(null);
         }
         return done;
+    }
+
+    /**
+     * Takes a snapshot of this server's state, and waits for it.
+     *
+     * @return its file, which a later snapshot replaces atomically
+     */
+    public Path takeSnapshot() throws IOException, InterruptedException {
+        BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
+        execute(running -> {
+            Driver driver = running.driver();
+            PendingRequest request =
+                    running.pending(
+                            new ServerRequest.Snapshot(0), (_, reply) -> replies.add(reply));
+            if (!driver.isStopped()) {
+                driver.isolate(() -> driver.snapshots().take(driver.nanoTime(), request));
+            }
+        });
+        Reply reply = replies.poll(SNAPSHOT_MINUTES, TimeUnit.MINUTES);
+        if (reply instanceof Reply.Written(long index) && index > 0) {
+            return handler().driver().snapshots().path();
+        }
+        throw new IOException(
+                reply instanceof Reply.Failed failed ? failed.message() : "no snapshot was taken");
     }
 
     @Override

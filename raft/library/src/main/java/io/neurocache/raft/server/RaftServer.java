@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.NetUtil;
 import io.neurocache.base.Check;
 import io.neurocache.raft.Event;
 import io.neurocache.raft.RaftNode;
@@ -127,7 +128,7 @@ public final class RaftServer implements AutoCloseable {
                 });
         Check.state(threads.await(publishing), "the event loop did not run");
         loop.execute(this::tick);
-        log.info("n{} raft listens on {}", config.id(), address());
+        log.info("n{} raft listens on {}", config.id(), NetUtil.toSocketAddressString(address()));
     }
 
     private Driver assemble(RaftStorage opened, Function<Driver, RaftListener> application)

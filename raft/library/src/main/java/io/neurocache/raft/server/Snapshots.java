@@ -11,6 +11,7 @@ import io.neurocache.raft.store.StorageException;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -141,6 +142,11 @@ public final class Snapshots {
     SnapshotMeta resumableState() {
         boolean isBusy = isRestoring || inFlight != null;
         return isBusy || !isUpToDate() ? SnapshotMeta.NONE : node.appliedSnapshot();
+    }
+
+    /** Returns the file of the current snapshot. Safe from any thread. */
+    public Path path() {
+        return store.path();
     }
 
     /** Returns the last index in the current snapshot; 0 if no snapshot exists. */
