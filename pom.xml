@@ -27,7 +27,6 @@
     <module>neuroctl</module>
     <!-- The dashboard, which neurod takes into its jar. -->
     <module>web</module>
-    <!-- Before neurod, whose archive contains it. -->
     <module>neurod/demo</module>
     <module>neurod</module>
     <!-- Last: its tests read the classes of all others. -->
@@ -97,6 +96,10 @@
     <pitest.version>1.30.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
+    <build-helper.version>3.6.1</build-helper.version>
+    <git-commit-id.version>9.0.2</git-commit-id.version>
+    <jdeb.version>1.15</jdeb.version>
+    <maven-antrun.version>3.1.0</maven-antrun.version>
 
     <!-- The unpacked release, which the scripts in bin run. Each program's module writes its part. -->
     <release.folder>${maven.multiModuleProjectDirectory}/target/neurocache</release.folder>
@@ -662,6 +665,38 @@
         <integration.classes>3</integration.classes>
         <skipBrowserTests>false</skipBrowserTests>
       </properties>
+    </profile>
+    <!-- What people download, in target/packages: ./mvnw -Ppackages -Dquick -Dmaven.test.skip package -->
+    <profile>
+      <id>packages</id>
+      <modules>
+        <module>neurod/packages</module>
+      </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.github.git-commit-id</groupId>
+            <artifactId>git-commit-id-maven-plugin</artifactId>
+            <version>${git-commit-id.version}</version>
+            <configuration>
+              <useNativeGit>true</useNativeGit>
+              <abbrevLength>8</abbrevLength>
+              <dateFormat>yyyyMMddHHmmss</dateFormat>
+              <dateFormatTimeZone>UTC</dateFormatTimeZone>
+              <includeOnlyProperties>git.commit.id.abbrev,git.commit.time</includeOnlyProperties>
+              <skipPoms>false</skipPoms>
+              <verbose>false</verbose>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>revision</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Later jar plugins call the running JVM's jar tool on module-info.class, and a tool older than
          the class file refuses it; this one only zips. -->

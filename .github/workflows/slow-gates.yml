@@ -41,5 +41,4 @@ jobs:
             */target/spotbugsXml.xml
             */target/pit-reports/
             target/bom.*
-            neurod/target/*.tar.gz
           if-no-files-found: ignore

@@ -9,4 +9,39 @@
   </parent>
   <artifactId>base</artifactId>
   <name>NeuroCache base</name>
+
+  <properties>
+    <!-- What the programs show as their version. -->
+    <build.version>${project.version}</build.version>
+  </properties>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Implementation-Version>${build.version}</Implementation-Version>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The jar plugin does not notice another commit. So this jar is always written, and other builds do not use it. -->
+    <profile>
+      <id>packages</id>
+      <properties>
+        <build.version>${project.version}+${git.commit.id.abbrev}</build.version>
+        <maven.jar.forceCreation>true</maven.jar.forceCreation>
+      </properties>
+      <build>
+        <finalName>base-with-commit</finalName>
+      </build>
+    </profile>
+  </profiles>
 </project>

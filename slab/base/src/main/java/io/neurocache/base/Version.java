@@ -1,28 +1,17 @@
 package io.neurocache.base;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Properties;
+import java.util.Objects;
 
-/** Reads the version of this build. */
+/** Reads the version of this build from the manifest of its jar. */
 public final class Version {
-    /** Written into the jar by Maven; missing when classes run from a directory. */
-    private static final String RESOURCE = "/META-INF/maven/io.neurocache/base/pom.properties";
-
     private Version() {}
 
-    /** Returns the version, or "development". */
+    /**
+     * Returns the version. In a package it ends with the commit, as in {@code 0.1.0+15bce961}. It
+     * is "development" if the classes do not come from a jar on the class path.
+     */
     public static String text() {
-        try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {
-            if (in == null) {
-                return "development";
-            }
-            Properties properties = new Properties();
-            properties.load(in);
-            return properties.getProperty("version", "development");
-        } catch (IOException e) {
-            throw new UncheckedIOException("the jar is damaged", e);
-        }
+        return Objects.requireNonNullElse(
+                Version.class.getPackage().getImplementationVersion(), "development");
     }
 }

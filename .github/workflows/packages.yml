@@ -1,0 +1,70 @@
+# Builds and tests the packages each week. For a tag it also drafts a release with them.
+name: packages
+
+on:
+  push:
+    tags: ["v*"]
+  schedule:
+    - cron: "30 4 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # jlink cannot make a runtime for another processor.
+  build:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    name: ${{ matrix.arch }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "22"
+      - uses: azure/setup-helm@v4
+      - uses: helm/kind-action@v1
+        with:
+          install_only: true
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run packages
+      - name: Check that the tag is the version in pom.xml
+        if: github.ref_type == 'tag'
+        run: ls "target/packages/neurocache_${GITHUB_REF_NAME#v}_${{ matrix.arch }}.deb"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages-${{ matrix.arch }}
+          path: target/packages/neurocache*
+      - if: failure()
+        run: sudo sh -c 'tail -v -n 200 target/packages-test/*/*.log'
+
+  release:
+    if: github.ref_type == 'tag'
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: packages-*
+      # Both have the chart.
+      - run: mkdir release && cp packages-arm64/* release && cp packages-amd64/* release && cd release && sha256sum neurocache* >SHA256SUMS
+      - uses: actions/attest-build-provenance@v2
+        with:
+          subject-checksums: release/SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$GITHUB_REF_NAME" --notes "See CHANGELOG.md." release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}

@@ -1,0 +1,7 @@
+apiVersion: v2
+name: neurocache
+description: A self-hosted CDN and HTTP cache
+# The build sets both.
+version: 0.0.0
+appVersion: 0.0.0
+kubeVersion: ">=1.27.0-0"

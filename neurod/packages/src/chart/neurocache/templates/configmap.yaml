@@ -1,0 +1,9 @@
+{{- $file := deepCopy .Values.config }}
+{{- with .Values.sites }}{{ $_ := set $file "sites" . }}{{ end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "neurocache.metadata" . | nindent 2 }}
+data:
+  origins.yaml: |
+    {{- toYaml $file | nindent 4 }}

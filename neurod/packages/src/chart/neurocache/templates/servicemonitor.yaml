@@ -1,0 +1,27 @@
+{{- with .Values.serviceMonitor }}
+{{- if .enabled }}
+{{- $secret := required "serviceMonitor.secret must name a Secret with the keys token and ca.pem" .secret }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ $.Release.Name }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- include "neurocache.labels" $ | nindent 4 }}
+    {{- with .labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels: {{- include "neurocache.selector" $ | nindent 6 }}
+  endpoints:
+    - port: admin
+      scheme: https
+      authorization:
+        credentials: { name: {{ $secret }}, key: token }
+      tlsConfig:
+        # The name that the certificates of all nodes have.
+        serverName: localhost
+        ca:
+          secret: { name: {{ $secret }}, key: ca.pem }
+{{- end }}
+{{- end }}

@@ -1,0 +1,58 @@
+# Hosts and their origins, as in origins.yaml: { example.com: "http://shop.default:3000" }, or a list with routes.
+sites:
+# The other keys of origins.yaml, such as acme and trusted-proxies. Pods reload changes without a restart.
+config: {}
+
+# Without a value there are three pods at first, and an upgrade keeps what "kubectl scale" has set.
+replicas:
+
+image:
+  repository: localhost/neurocache
+  # By default the version of the chart.
+  tag: ""
+  pullSecrets: []
+
+# A Secret whose key "secret" has 32 to 512 visible characters. Without it the chart creates one, once. Tools that use
+# "helm template", such as Argo CD, need it: they would create another secret each time.
+existingSecret: ""
+
+# The size of the cache. The volume needs about 1Gi more.
+slabSize: 1g
+storage:
+  size: 4Gi
+  className: ""
+
+# The heap and the buffers follow the memory limit. The rest of it holds the most used parts of the cache.
+resources:
+  requests: { cpu: 100m, memory: 512Mi }
+  limits: { memory: 1Gi }
+
+service:
+  type: LoadBalancer
+  # Local keeps the visitors' addresses.
+  externalTrafficPolicy: Local
+  # UDP on port 443. Some load balancers cannot mix it with TCP.
+  http3: true
+  annotations: {}
+
+autoscaling:
+  enabled: false
+  minReplicas: 3
+  maxReplicas: 9
+  # CPU time of each pod.
+  targetCPU: 500m
+
+serviceMonitor:
+  enabled: false
+  # A Secret with the keys "token", from "neuroctl token create --scope read", and "ca.pem".
+  secret: ""
+  labels: {}
+
+# More options of neurod, such as { NEURO_LOG_FORMAT: json }, and JVM options in JDK_JAVA_OPTIONS.
+env: {}
+# For certificates and other files that the configuration names.
+volumes: []
+volumeMounts: []
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []

@@ -1,0 +1,61 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Collects the files of the image in target/image, and lets buildah pack them. -->
+<project default="image">
+  <property name="root" location="target/image/root" />
+  <property name="home" value="usr/lib/neurocache" />
+
+  <target name="image">
+    <!-- The archive without its shell scripts and docs. -->
+    <mkdir dir="${root}/${home}" />
+    <exec executable="tar" dir="${root}/${home}" failonerror="true">
+      <arg value="--file=${archive}" />
+      <arg line="--extract --strip-components=1 --wildcards --no-wildcards-match-slash" />
+      <arg line="*/runtime */lib */bin/*.options */bom.json */LICENSE" />
+    </exec>
+
+    <!-- The C and C++ libraries of this machine, with their licenses, and with their versions where scanners look. -->
+    <copy todir="${root}">
+      <filelist dir="/" files="${loader} usr/lib/locale/C.utf8/LC_CTYPE usr/share/doc/libc6/copyright usr/share/doc/libstdc++6/copyright etc/os-release" />
+    </copy>
+    <copy todir="${root}/${libraries}">
+      <filelist dir="/${libraries}" files="libc.so.6 libdl.so.2 libgcc_s.so.1 libm.so.6 libpthread.so.0 librt.so.1 libstdc++.so.6" />
+    </copy>
+    <mkdir dir="${root}/var/lib/dpkg" />
+    <exec executable="dpkg-query" output="${root}/var/lib/dpkg/status" logError="true" failonerror="true">
+      <arg line="--status libc6 libgcc-s1 libstdc++6" />
+    </exec>
+    <echo file="${root}/etc/passwd">neurocache:x:65532:65532::/var/lib/neurocache:/nonexistent${line.separator}</echo>
+    <echo file="${root}/etc/group">neurocache:x:65532:${line.separator}</echo>
+
+    <!-- Without a shell, /usr/bin/neuroctl is a jar that begins with a #! line. The kernel puts its path after the -jar that
+         ends the options. -->
+    <pathconvert property="jars" pathsep=" ">
+      <sort>
+        <fileset dir="${root}/${home}/lib/neuroctl" />
+      </sort>
+      <map from="${root}" to="" />
+    </pathconvert>
+    <jar destfile="target/image/neuroctl.jar" modificationtime="2026-11-01T00:00:00+0000">
+      <manifest>
+        <attribute name="Main-Class" value="io.neurocache.neuroctl.Neuroctl" />
+        <attribute name="Class-Path" value="${jars}" />
+      </manifest>
+    </jar>
+    <echo file="${root}/${home}/bin/neuroctl.options" append="true">-jar${line.separator}</echo>
+    <concat destfile="${root}/usr/bin/neuroctl" binary="true">
+      <string value="#!/${home}/runtime/bin/java @/${home}/bin/neuroctl.options${line.separator}" />
+      <file file="target/image/neuroctl.jar" />
+    </concat>
+
+    <mkdir dir="${root}/tmp" />
+    <mkdir dir="target/image/data" />
+    <chmod perm="1777" file="${root}/tmp" type="dir" />
+    <chmod perm="755" dir="${root}" includes="${loader} usr/bin/neuroctl" />
+    <exec executable="buildah" failonerror="true">
+      <arg line="--root target/image/storage --storage-driver vfs build --quiet --timestamp 0 --disable-compression=false" />
+      <arg line="--label org.opencontainers.image.version=${version} --label org.opencontainers.image.revision=${commit}" />
+      <arg value="--tag=oci-archive:${image}:localhost/neurocache:${version}" />
+      <arg line="--file src/image/Containerfile target/image" />
+    </exec>
+  </target>
+</project>

@@ -1,0 +1,55 @@
+# shellcheck shell=bash
+# Sourced by the scenarios. They run in a directory for their logs, with the packages in $PACKAGES.
+tests=$(dirname "${BASH_SOURCE[0]}")
+failed_steps=0
+
+# await COMMAND...: repeats a command until it succeeds, for up to ten minutes.
+await() {
+  local deadline=$((SECONDS + ${AWAIT_SECONDS:-600}))
+  until "$@" >await.log 2>&1; do
+    if ((SECONDS > deadline)); then
+      cat await.log >&2
+      echo "timed out: $*" >&2
+      exit 1
+    fi
+    sleep "${PAUSE_SECONDS:-1}"
+  done
+}
+
+# prints PATTERN COMMAND...: succeeds if the command prints a line that matches.
+prints() {
+  local output
+  output=$("${@:2}" 2>&1) || true
+  echo "$output"
+  grep -qE -- "$1" <<<"$output"
+}
+
+# start_load ADDRESS PORT [CA-FILE]: requests pages of example.com from now on.
+start_load() {
+  python3 "$tests/load.py" "$@" >>load.log &
+  load=$!
+}
+
+stop_load() { if [ -n "${load:-}" ]; then kill "$load"; fi; }
+
+# measure FUNCTION: runs it, and prints its time and what became of the requests in that time.
+measure() {
+  local before started=$SECONDS
+  touch load.log
+  before=$(wc -l <load.log)
+  echo "== $1" >>steps.log
+  "$1" >>steps.log
+  tail -n "+$((before + 1))" load.log >"$1.requests"
+  awk -v step="${1//_/ }" -v seconds=$((SECONDS - started)) '{ count[$2]++ }
+    END { printf "%-36s %4d s %6d requests %6d hits %4d failed\n", step, seconds, NR, count["hit"], count["failed"] }' "$1.requests"
+}
+
+# step FUNCTION: the same for a step that must not lose a request. The next steps still run.
+step() {
+  measure "$1"
+  if grep -m 5 ' failed ' "$1.requests"; then failed_steps=$((failed_steps + 1)); fi
+}
+
+finish() {
+  if ((failed_steps > 0)); then echo "$failed_steps steps failed" >&2 && exit 1; fi
+}
