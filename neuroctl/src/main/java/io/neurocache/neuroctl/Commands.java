@@ -1,6 +1,5 @@
 package io.neurocache.neuroctl;
 
-import io.neurocache.neuroctl.access.CertInitCommand;
 import io.neurocache.neuroctl.access.CertShowCommand;
 import io.neurocache.neuroctl.access.TokenCreateCommand;
 import io.neurocache.neuroctl.access.TokenListCommand;
@@ -130,7 +129,6 @@ final class Commands {
                                     TokenCreateCommand.class,
                                     TokenListCommand.class,
                                     TokenRevokeCommand.class,
-                                    CertInitCommand.class,
                                     CertShowCommand.class)),
                     new Section(
                             "Settings of neuroctl",

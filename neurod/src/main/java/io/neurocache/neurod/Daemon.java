@@ -1,6 +1,7 @@
 package io.neurocache.neurod;
 
 import io.neurocache.base.Version;
+import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.address.HostPort;
@@ -10,6 +11,7 @@ import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * the configuration.
  *
  * <pre>
- * open the data directory -> token -> certificate -> {@link Node} -> ready
+ * open the data directory -> token, secret -> certificate -> {@link Node} -> ready
  *   a log entry  that changes the cluster's origins.yaml or certificates: use them. A new node
  *                opens its sites only when it has them, at its first lease
  *   SIGHUP, or POST /admin/reload
@@ -152,6 +154,7 @@ public final class Daemon {
         LOG.info("starting neurod {}: {}", Version.text(), settings.describe());
         try (DataDirectory data = DataDirectory.open(settings.dataDirectory())) {
             AccessToken token = TokenFile.ensure(data.token(), random);
+            ensureSecret();
             ServerCertificates certificates = startCertificates();
             try (Node node = start(token, certificates, data)) {
                 Reloader reloader =
@@ -179,6 +182,19 @@ public final class Daemon {
         LOG.info("stopped");
     }
 
+    /** Generates a secret if none is given. Only a start does: a reload keeps the one in use. */
+    private void ensureSecret() throws StartException {
+        DataDirectory.openPart(
+                "the secret",
+                "see --raft-secret-file in neurod --help",
+                () -> {
+                    if (settings.raftSecurity().secret() == null) {
+                        SharedSecret.createIfMissing(settings.secretFile());
+                    }
+                    return SharedSecret.read(settings.secretFile());
+                });
+    }
+
     private ServerCertificates startCertificates() throws StartException {
         try {
             return loadCertificates(settings.origins());
@@ -191,9 +207,10 @@ public final class Daemon {
     }
 
     private ServerCertificates loadCertificates(Origins origins) throws IOException {
-        ServerCertificate own = settings.certificates().load(clock, random);
+        ClusterAuthority authority = SharedSecret.read(settings.secretFile()).authority();
+        ServerCertificate own = settings.certificates().load(authority, clock);
         return origins.loadCertificates(
-                own, settings.dataDirectory().resolve(Settings.TLS_DIRECTORY), clock, random);
+                own, settings.dataDirectory().resolve(Settings.TLS_DIRECTORY), authority, clock);
     }
 
     private Node start(AccessToken token, ServerCertificates certificates, DataDirectory data)
@@ -213,12 +230,7 @@ public final class Daemon {
         if (!reloader.isOpen()) {
             LOG.info("waiting for the cluster's configuration before serving sites");
         }
-        if (!settings.raftListen().isLoopback() && settings.raftSecurity().tls() == null) {
-            LOG.warn(
-                    "Raft listens on {} without TLS: connections are authenticated by the secret,"
-                            + " but not encrypted or protected from tampering",
-                    settings.raftListen());
-        }
+
         if (!settings.listen().isLoopback()) {
             LOG.info("remote writes and admin requests need the token in {}", data.token());
         }

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The data directory of a node, locked by this process. It contains {@code VERSION} (the layout
- * version), {@code lock} (the owner's process id), {@code token}, {@code values}, {@code slab/},
- * {@code raft/}, {@code tls/} and {@code events/}.
+ * version), {@code lock} (the owner's process id), {@code token}, {@code secret}, {@code values},
+ * {@code slab/}, {@code raft/}, {@code tls/} and {@code events/}.
  *
  * <p>Confined to the daemon's main thread; any thread may use the paths.
  */
@@ -50,10 +50,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * What a directory without a version may contain: files that an interrupted first start or a
-     * file system leaves, and what {@code neuroctl snapshot restore} creates.
+     * file system leaves, what {@code neuroctl snapshot restore} creates, and the secret of a
+     * backup.
      */
     private static final Set<String> IGNORED_FILES =
-            Set.of(LOCK_FILE, VERSION_FILE + ".tmp", "lost+found", RAFT);
+            Set.of(LOCK_FILE, VERSION_FILE + ".tmp", "lost+found", RAFT, Settings.SECRET_FILE);
 
     private final Path path;
     private final FileChannel lockChannel;

@@ -2,12 +2,15 @@ package io.neurocache.neurod;
 
 import io.neurocache.base.Suggestion;
 import io.neurocache.base.Version;
+import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.Security;
 import java.time.Clock;
@@ -90,8 +93,9 @@ public final class Neurod {
 
     private int check(Settings settings) {
         try {
-            if (!settings.renewsCertificate()) {
-                settings.certificates().load(Clock.systemUTC(), new SecureRandom());
+            if (settings.certificates()
+                    instanceof CertificateSource.Files(Path certificate, Path key)) {
+                PemFiles.load(certificate, key, Clock.systemUTC());
             }
         } catch (IOException e) {
             err.println("error: " + e.getMessage());

@@ -161,7 +161,7 @@ final class Reloader {
                         "undoing the changes in {}: it is a copy of the file that all nodes use",
                         settings.clusterOrigins());
             }
-            storeAndReplace(next, loader.load(next), settings.raftSecurity().read());
+            storeAndReplace(next, loader.load(next), settings.readSecurity());
             node.clusterConfig.report(
                     shared.number(),
                     needsRestart(next) ? "restart it to change its listeners" : "");
@@ -234,7 +234,7 @@ final class Reloader {
         pollsSinceError = 0;
         try {
             Origins next = readOrigins();
-            PortSecurity security = settings.raftSecurity().read();
+            PortSecurity security = settings.readSecurity();
             String rejection = settings.reject(next);
             if (!rejection.isEmpty()) {
                 throw new IOException(rejection);
@@ -316,7 +316,7 @@ final class Reloader {
         try {
             ServerCertificates next = loader.load(origins);
             if (!next.equals(certificates)) {
-                replace(origins, next, settings.raftSecurity().read());
+                replace(origins, next, settings.readSecurity());
             }
         } catch (IOException e) {
             LOG.warn("cannot renew the certificates, retrying in an hour: {}", e.getMessage());
@@ -330,7 +330,7 @@ final class Reloader {
         Acme acme = sites.acme();
         return acme != null
                 && gate.isCaughtUp()
-                && node.certificateManager.copy(acme, node.raft.security().secret());
+                && node.certificateManager.copy(acme, node.raft.security().requireSecret());
     }
 
     /**
@@ -346,7 +346,7 @@ final class Reloader {
         certificates = nextCertificates;
         errors = List.of();
         if (isOpen()) {
-            node.certificateManager.configure(next.acme(), security.secret());
+            node.certificateManager.configure(next.acme(), security.requireSecret());
         }
         node.cluster.setRoutes(routes);
         node.publish(next, certificates.own());
@@ -402,7 +402,7 @@ final class Reloader {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
         listeners = origins.listeners();
-        node.certificateManager.configure(origins.acme(), node.raft.security().secret());
+        node.certificateManager.configure(origins.acme(), node.raft.security().requireSecret());
         node.markReady();
     }
 }

@@ -12,6 +12,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.neurocache.base.Check;
+import io.neurocache.base.x509.ClusterTrust;
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.edge.testing.Await;
@@ -22,6 +26,8 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.neurod.process.FreePorts;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
@@ -49,6 +55,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.GZIPInputStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -410,7 +419,7 @@ final class DaemonIT {
 
                     assertTrue(Files.exists(data.tls().resolve("ca.pem")));
                     assertTrue(config.token().matches(read(data.token())));
-                    assertEquals(1, certificates.own().chain().size());
+                    assertEquals(2, certificates.own().chain().size(), "with the authority");
                     return new Node(settings, config, certificates, data, onFailure);
                 });
         daemon.requestStop();
@@ -473,6 +482,35 @@ final class DaemonIT {
 
             assertTrue(errors.contains("/origins.yaml:1:28: unknown key"), errors);
             assertTrue(errors.contains("/origins.yaml:1:60: "), "all errors: " + errors);
+        }
+    }
+
+    @Test
+    void aGeneratedSecretSecuresBothPortsAndIsKept() throws Exception {
+        set("--raft-listen", "0.0.0.0:0");
+        Path file = directory.resolve("data").resolve("secret");
+        try (Running running = start()) {
+            SharedSecret secret = SharedSecret.read(file);
+            Endpoint raft = new Endpoint("127.0.0.1", running.node.raft.address().getPort());
+            var config =
+                    new ClientConfig(
+                            List.of(raft), Duration.ofSeconds(30), PortSecurity.ofOperator(secret));
+            try (RaftClient client = new RaftClient(config)) {
+                assertEquals(1, client.status().node());
+            }
+            TrustManager trust =
+                    ClusterTrust.ofEdge(secret.authority().hashes(), Clock.systemUTC());
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, new TrustManager[] {trust}, null);
+            int port = running.node.edge.address().getPort();
+            try (var edge = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port)) {
+                edge.startHandshake();
+            }
+
+            Files.delete(file);
+            running.daemon.requestReload();
+            assertEquals(file + ": no such file", running.awaitReloadError());
+            assertEquals(secret.text(), running.node.raft.security().requireSecret().text());
         }
     }
 

@@ -1,9 +1,9 @@
 package io.neurocache.edge.tls;
 
+import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.base.x509.InvalidCertificateException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 
 /**
@@ -16,23 +16,24 @@ public sealed interface CertificateSource {
     /**
      * Reads or creates the certificate. Blocks on file access.
      *
+     * @param authority signs a development certificate
      * @throws InvalidCertificateException when the certificate cannot be used
      * @throws IOException when a file cannot be read or written
      */
-    ServerCertificate load(Clock clock, SecureRandom random) throws IOException;
+    ServerCertificate load(ClusterAuthority authority, Clock clock) throws IOException;
 
-    /** Created by a development authority in the node's own directory. */
+    /** Issued by the cluster's authority, in the node's own directory. */
     record Development(Path directory) implements CertificateSource {
         @Override
-        public ServerCertificate load(Clock clock, SecureRandom random) throws IOException {
-            return DevelopmentAuthority.ensure(directory, clock, random);
+        public ServerCertificate load(ClusterAuthority authority, Clock clock) throws IOException {
+            return new DevelopmentCertificates(directory, authority, clock).ofEdge();
         }
     }
 
     /** PEM files from the operator. */
     record Files(Path certificate, Path key) implements CertificateSource {
         @Override
-        public ServerCertificate load(Clock clock, SecureRandom random) throws IOException {
+        public ServerCertificate load(ClusterAuthority authority, Clock clock) throws IOException {
             return PemFiles.load(certificate, key, clock);
         }
     }

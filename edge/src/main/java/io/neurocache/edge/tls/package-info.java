@@ -1,10 +1,10 @@
 /**
- * The certificate of the edge: read from an operator's PEM files, or created by the node's own
- * development authority. Depends only on the JDK.
+ * The certificate of the edge: read from an operator's PEM files, or issued by the cluster's
+ * authority. Depends only on the JDK.
  *
  * <pre>{@code
  * CertificateSource source = new CertificateSource.Development(dataDirectory.resolve("tls"));
- * ServerCertificate certificate = source.load(Clock.systemUTC(), new SecureRandom());
+ * ServerCertificate certificate = source.load(authority, Clock.systemUTC());
  * SslContextBuilder.forServer(certificate.key(), certificate.chain());
  * }</pre>
  *

@@ -19,8 +19,8 @@ import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ChallengeSource;
-import io.neurocache.edge.tls.DevelopmentAuthority;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.tls.TestClients;
@@ -31,9 +31,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,9 +72,7 @@ class ClientCertificatesIT {
                         PRIVATE, new Site(List.of(PRIVATE), false, true, List.of(route)));
         Routes routes = new Routes(new HostMap<>(sites), List.of(), List.of());
         rig = EdgeRig.start(folder.resolve("edge"), routes);
-        ServerCertificate certificate =
-                DevelopmentAuthority.ensureForHost(
-                        folder, Clock.systemUTC(), new SecureRandom(), "*.example.com");
+        ServerCertificate certificate = TestCertificates.in(folder).ofHost("*.example.com");
         HostMap<List<X509Certificate>> authorities =
                 new HostMap<>(Map.of(OPEN, List.of(), PRIVATE, client.chain()));
         Listener https =

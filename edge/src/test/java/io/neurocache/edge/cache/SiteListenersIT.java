@@ -18,7 +18,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
@@ -27,8 +27,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SNIHostName;
@@ -79,9 +77,7 @@ class SiteListenersIT {
     }
 
     private List<String> listen(int publicPort) throws IOException {
-        ServerCertificate certificate =
-                DevelopmentAuthority.ensureForHost(
-                        folder, Clock.systemUTC(), new SecureRandom(), HOST);
+        ServerCertificate certificate = TestCertificates.in(folder).ofHost(HOST);
         return rig.edge()
                 .listenForSites(
                         List.of(

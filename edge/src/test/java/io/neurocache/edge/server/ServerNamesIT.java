@@ -31,7 +31,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerTimeouts;
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.tls.TestClients;
@@ -41,10 +41,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -112,10 +110,7 @@ final class ServerNamesIT {
     private static ServerCertificates certificates(String... hosts) throws IOException {
         Map<String, ServerCertificate> byHost = new HashMap<>();
         for (String host : hosts) {
-            byHost.put(
-                    host,
-                    DevelopmentAuthority.ensureForHost(
-                            folder, Clock.systemUTC(), new SecureRandom(), host));
+            byHost.put(host, TestCertificates.in(folder).ofHost(host));
         }
         return new ServerCertificates(OWN, new HostMap<>(byHost));
     }

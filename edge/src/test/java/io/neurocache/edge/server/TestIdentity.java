@@ -1,6 +1,6 @@
 package io.neurocache.edge.server;
 
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
-import java.time.Clock;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -27,8 +25,7 @@ public record TestIdentity(ServerCertificate certificate, SSLContext trusting) {
     public static TestIdentity create() {
         try {
             Path directory = Files.createTempDirectory("neurocache-tls");
-            ServerCertificate made =
-                    DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
+            ServerCertificate made = TestCertificates.in(directory).ofEdge();
             SSLContext trusting = trusting(directory.resolve("ca.pem"));
             try (var files = Files.walk(directory)) {
                 files.sorted(java.util.Comparator.reverseOrder())

@@ -25,7 +25,6 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.insight.CacheInspector;
 import io.neurocache.edge.insight.EvictionPolicy;
 import io.neurocache.edge.insight.ObjectWords;
-import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.edge.tls.PeerKey;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.upstream.PeerSet;
@@ -39,8 +38,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,8 +179,7 @@ public final class EdgeRig implements AutoCloseable {
     private static ServerCertificate certificate() {
         try {
             Path folder = java.nio.file.Files.createTempDirectory("edge-tls");
-            return new CertificateSource.Development(folder)
-                    .load(Clock.systemUTC(), new SecureRandom());
+            return TestCertificates.in(folder).ofEdge();
         } catch (IOException failed) {
             throw new java.io.UncheckedIOException(failed);
         }

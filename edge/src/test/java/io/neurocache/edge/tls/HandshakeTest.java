@@ -3,12 +3,11 @@ package io.neurocache.edge.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.edge.testing.TestCertificates;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -41,8 +40,7 @@ final class HandshakeTest {
     }
 
     private String handshake(String host) throws Exception {
-        ServerCertificate certificate =
-                DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
+        ServerCertificate certificate = TestCertificates.in(directory).ofEdge();
         SSLEngine server = serverContext(certificate).createSSLEngine();
         server.setUseClientMode(false);
         SSLEngine client = clientContext().createSSLEngine(host, 443);

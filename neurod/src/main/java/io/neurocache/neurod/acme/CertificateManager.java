@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,8 +65,6 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private static final Duration MIN_RENEWAL_CHECK = Duration.ofMinutes(1);
     private static final Duration MAX_RENEWAL_CHECK = Duration.ofDays(1);
 
-    private static final int SECRET_BYTES = 32;
-
     private static final String ACCOUNT = "account";
     private static final String CERTIFICATE = "certificate/";
     private static final String CHALLENGE = "challenge/";
@@ -90,7 +87,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     /** When to request renewal information. Confined to the worker. */
     private final Map<String, Instant> renewalChecks = new HashMap<>();
 
-    private record Settings(Acme acme, @Nullable SharedSecret secret) {}
+    private record Settings(Acme acme, SharedSecret secret) {}
 
     /**
      * Creates a manager without hosts.
@@ -108,9 +105,9 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * Replaces the hosts and the authority. The Raft server must be running.
      *
      * @param acme null for no hosts
-     * @param secret the cluster's secret; null if this node is alone and has none
+     * @param secret the cluster's secret
      */
-    public synchronized void configure(@Nullable Acme acme, @Nullable SharedSecret secret) {
+    public synchronized void configure(@Nullable Acme acme, SharedSecret secret) {
         boolean hasHosts = acme != null && !acme.hosts().isEmpty();
         settings = hasHosts ? new Settings(Objects.requireNonNull(acme), secret) : null;
         if (hasHosts && executor == null) {
@@ -131,9 +128,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * @param secret as for {@link #configure}
      * @return whether a file has changed
      */
-    public boolean copy(Acme acme, @Nullable SharedSecret secret)
-            throws IOException, InterruptedException {
-        useSecret(secret);
+    public boolean copy(Acme acme, SharedSecret secret) throws IOException, InterruptedException {
+        store.setSecret(secret);
         boolean hasNew = false;
         for (String host : acme.hosts()) {
             hasNew |= copy(host, store.read(CERTIFICATE + host));
@@ -167,12 +163,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         if (current == null) {
             return;
         }
-        try {
-            useSecret(current.secret());
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("cannot use the secret for certificates, retrying: {}", e.toString());
-            return;
-        }
+        store.setSecret(current.secret());
         for (String host : current.acme().hosts()) {
             try {
                 check(current.acme(), host);
@@ -183,21 +174,6 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                 return;
             }
         }
-    }
-
-    private void useSecret(@Nullable SharedSecret secret) throws IOException {
-        store.setSecret(secret == null ? ownSecret() : secret);
-    }
-
-    /** Returns the secret of a node that is alone, and creates it at the first use. */
-    private SharedSecret ownSecret() throws IOException {
-        Path file = directory.resolve("acme-secret");
-        if (!Files.exists(file)) {
-            byte[] bytes = new byte[SECRET_BYTES];
-            random.nextBytes(bytes);
-            AtomicFiles.writeSecret(file, HexFormat.of().formatHex(bytes).getBytes(US_ASCII));
-        }
-        return SharedSecret.read(file);
     }
 
     private void check(Acme acme, String host)

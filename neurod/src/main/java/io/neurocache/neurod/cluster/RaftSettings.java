@@ -32,7 +32,7 @@ public final class RaftSettings {
                         directory);
         try {
             return ClusterServerConfig.of(
-                            config.withSecurity(settings.raftSecurity().read())
+                            config.withSecurity(settings.readSecurity())
                                     .withElectionTimeout(settings.timing().electionTimeout()),
                             version)
                     .withLease(settings.timing().lease());

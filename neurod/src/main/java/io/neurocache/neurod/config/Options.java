@@ -100,21 +100,20 @@ public final class Options {
                 names = "--raft-listen",
                 paramLabel = "HOST:PORT",
                 description =
-                        "Listen address for Raft. Requires a secret or TLS unless it is a loopback"
-                                + " address. Default: from --config, else 127.0.0.1:7000.")
+                        "Listen address for Raft; mTLS unless it is a loopback address. Default:"
+                                + " from --config, else 127.0.0.1:7000.")
         Value raftListen = Value.NONE;
 
         @Option(
                 names = "--raft-secret-file",
                 paramLabel = "FILE",
-                description = "File with the shared secret for the Raft port. Default: none.")
+                description = "The cluster's secret. Default: generated in the data directory.")
         Value raftSecretFile = Value.NONE;
 
         @Option(
                 names = "--raft-tls-cert",
                 paramLabel = "FILE",
-                description =
-                        "This node's certificate for the Raft port (PEM). Default: none, no TLS.")
+                description = "Raft certificate (PEM), to use another CA than the secret's.")
         Value raftTlsCert = Value.NONE;
 
         @Option(
@@ -179,9 +178,7 @@ public final class Options {
         @Option(
                 names = "--tls-cert",
                 paramLabel = "FILE",
-                description =
-                        "Certificate chain (PEM). Default: a development certificate in the data"
-                                + " directory.")
+                description = "Certificate chain (PEM). Default: one from the cluster's CA.")
         Value tlsCert = Value.NONE;
 
         @Option(

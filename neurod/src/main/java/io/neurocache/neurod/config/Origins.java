@@ -1,18 +1,18 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.CertificateSource;
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.tls.DevelopmentCertificates;
 import io.neurocache.edge.tls.PemFiles;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param certificates the certificate files of those hosts that have any
  * @param clientAuthorities the files with the authorities of clients, for the hosts whose clients
  *     need a certificate
- * @param acme how other hosts get theirs; null for the development authority
+ * @param acme how other hosts get theirs; null for development certificates
  * @param file its path; empty if no file is used
  */
 public record Origins(
@@ -58,19 +58,20 @@ public record Origins(
 
     /**
      * Loads the certificates of all hosts. Those without files, and those that still wait for their
-     * first one by ACME, get one from the development authority.
+     * first one by ACME, get a development certificate.
      *
      * @param own the node's own certificate
      * @param directory the directory of certificates
      * @throws IOException when one cannot be read or created
      */
     public ServerCertificates loadCertificates(
-            ServerCertificate own, Path directory, Clock clock, SecureRandom random)
+            ServerCertificate own, Path directory, ClusterAuthority authority, Clock clock)
             throws IOException {
         if (routes.sites().hosts().isEmpty()) {
             return ServerCertificates.of(own);
         }
-        HostMap<ServerCertificate> fromFiles = certificates.map(files -> files.load(clock, random));
+        HostMap<ServerCertificate> fromFiles =
+                certificates.map(files -> files.load(authority, clock));
         HostMap<List<X509Certificate>> authorities =
                 clientAuthorities.map(PemFiles::readAuthorities);
         Map<String, ServerCertificate> byHost = new HashMap<>();
@@ -87,7 +88,8 @@ public record Origins(
                 byHost.put(host, configured);
             } else if (HostMap.isName(host)) {
                 byHost.put(
-                        host, DevelopmentAuthority.ensureForHost(directory, clock, random, host));
+                        host,
+                        new DevelopmentCertificates(directory, authority, clock).ofHost(host));
             }
         }
         return new ServerCertificates(own, new HostMap<>(byHost), new HostMap<>(authoritiesByHost));

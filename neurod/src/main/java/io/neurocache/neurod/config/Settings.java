@@ -7,8 +7,12 @@ import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.raft.auth.ClusterTls;
+import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;
+import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.auth.TlsFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param objective what the learned eviction policy maximizes
  * @param prefetchBudget limits prefetching
  * @param raftListen listen address of the Raft port
- * @param raftSecurity secret and TLS files of the Raft port; required unless it listens on loopback
+ * @param raftSecurity the secret and TLS files that the operator has given
  * @param nodes all nodes including this one; empty for a standalone node
  * @param timing the timeouts of the cluster
  * @param listen listen address of the edge
@@ -77,6 +81,9 @@ public record Settings(
     /** The directory of certificates in the data directory. */
     public static final String TLS_DIRECTORY = "tls";
 
+    /** The secret in the data directory, for a node that is not given one. */
+    public static final String SECRET_FILE = "secret";
+
     public Settings {
         nodes = List.copyOf(nodes);
     }
@@ -88,7 +95,8 @@ public record Settings(
 
     /**
      * Returns why this node cannot use the content of origins.yaml; empty if it can. Nodes of a
-     * cluster share private keys in the Raft log, where only a secret protects them.
+     * cluster share private keys in the Raft log, where a secret protects them, and those that the
+     * nodes of a nodes.yaml generate differ.
      */
     public String reject(Origins origins) {
         if (origins.acme() != null && nodes.size() > 1 && raftSecurity.secret() == null) {
@@ -168,18 +176,28 @@ public record Settings(
         return origins.routes();
     }
 
-    /** Whether this node issues and renews its certificate itself. */
-    public boolean renewsCertificate() {
-        return certificates instanceof CertificateSource.Development;
+    /** Returns the file with the cluster's secret. */
+    public Path secretFile() {
+        return Objects.requireNonNullElse(
+                raftSecurity.secret(), dataDirectory.resolve(SECRET_FILE));
     }
 
-    private static String describe(SecurityFiles raft) {
-        if (raft.isNone()) {
-            return "none";
+    /**
+     * Reads the secret and the certificates of the Raft port. The result always has a secret.
+     *
+     * @throws IOException if a file is missing or invalid
+     */
+    public PortSecurity readSecurity() throws IOException {
+        SharedSecret secret = SharedSecret.read(secretFile());
+        TlsFiles files = raftSecurity.tls();
+        if (files != null) {
+            return new PortSecurity(secret, ClusterTls.read(files));
         }
-        String secret = raft.secret() == null ? "" : "secret";
-        String tls = raft.tls() == null ? "" : "mtls";
-        return secret.isEmpty() || tls.isEmpty() ? secret + tls : secret + "," + tls;
+        return isRaftPlain() ? new PortSecurity(secret, null) : PortSecurity.ofNode(secret);
+    }
+
+    private boolean isRaftPlain() {
+        return raftSecurity.isNone() && raftListen.isLoopback();
     }
 
     /** Returns one line for each listener, site and route, in the order in which they apply. */
@@ -199,7 +217,7 @@ public record Settings(
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));
         line.append(" raft-listen=").append(raftListen);
-        line.append(" raft-security=").append(describe(raftSecurity));
+        line.append(" raft-security=").append(isRaftPlain() ? "none" : "mtls");
         line.append(" edge-listen=").append(listen);
         line.append(" routes=").append(routes().all().size());
         line.append(" drain-delay=").append(Units.formatDuration(drainDelay));

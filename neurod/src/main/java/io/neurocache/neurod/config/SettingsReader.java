@@ -158,7 +158,10 @@ final class SettingsReader {
         return files;
     }
 
-    /** Returns the Raft listen address. Without authentication it must be a loopback address. */
+    /**
+     * Returns the Raft listen address. Beyond loopback the nodes of a nodes.yaml must be given
+     * their credentials, because each would generate another secret.
+     */
     private HostPort raftListen(
             Nodes nodes, int id, @Nullable Path nodesFile, SecurityFiles security) {
         HostPort configured = value(options.node.raftListen, HostPort::parse);
@@ -171,12 +174,13 @@ final class SettingsReader {
             listen = member.raft();
             source = nodesFile + ", node " + id;
         }
-        if (!listen.isLoopback() && security.isNone()) {
+        if (!listen.isLoopback() && security.isNone() && nodes.list().size() > 1) {
             configErrors.add(
                     source,
                     ConfigErrors.quoted(listen.toString())
-                            + " is not a loopback address; set --raft-secret-file, or"
-                            + " --raft-tls-cert, --raft-tls-key and --raft-tls-ca");
+                            + " is not a loopback address; set --raft-secret-file to the same"
+                            + " secret on all nodes, or --raft-tls-cert, --raft-tls-key and"
+                            + " --raft-tls-ca");
         }
         return listen;
     }

@@ -102,13 +102,13 @@ public final class NodeCheck {
         }
     }
 
-    /** Returns the certificates in use: "node", "raft" for other nodes, and those of hosts. */
+    /** Returns the certificates in use: "node", "raft" if it is from a file, and those of hosts. */
     public static Map<String, X509Certificate> certificates(Edge edge, PortSecurity security) {
         Map<String, X509Certificate> all = new LinkedHashMap<>();
         all.put("node", edge.certificates().own().leaf());
         ClusterTls tls = security.tls();
         if (tls != null) {
-            all.put("raft", tls.certificate());
+            tls.certificate().ifPresent(certificate -> all.put("raft", certificate));
         }
         HostMap<ServerCertificate> sites = edge.certificates().sites();
         if (sites != null) {

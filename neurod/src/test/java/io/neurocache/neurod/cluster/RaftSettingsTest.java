@@ -6,6 +6,7 @@ import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.neurod.config.TestSettings;
+import io.neurocache.raft.auth.SharedSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ class RaftSettingsTest {
                         "--config", List.of(nodes.toString()),
                         "--raft-listen", List.of("127.0.0.1:0"),
                         "--data-dir", List.of(directory.toString()));
+        SharedSecret.createIfMissing(directory.resolve("secret"));
         ClusterServerConfig config =
                 RaftSettings.of(
                         TestSettings.read(flags, Map.of()), "test", directory.resolve("raft"));

@@ -155,9 +155,14 @@ final class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:7000", "[::]:7000", "10.0.0.1:7000", "db.example:7000"})
-    void raftRequiresAuthenticationUnlessItListensOnLoopback(String address) throws Exception {
+    void severalNodesMustBeGivenCredentialsBeyondLoopback(String address) throws Exception {
         String reason = "is not a loopback address; set --raft-secret-file";
         flag("--raft-listen", address);
+        assertTrue(read().describe().contains(" raft-security=mtls "), "one node needs no option");
+        assertEquals(read().dataDirectory().resolve("secret"), read().secretFile());
+
+        flag("--id", "1");
+        flag("--config", file("n.yaml", "1: 127.0.0.1:7000\n2: 127.0.0.1:7001").toString());
         assertTrue(
                 errors().getFirst().startsWith("--raft-listen: \"" + address), errors()::toString);
         assertTrue(errors().getFirst().contains(reason), errors()::toString);

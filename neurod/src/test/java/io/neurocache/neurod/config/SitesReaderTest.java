@@ -27,12 +27,10 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.StorePolicy.Caching;
 import io.neurocache.edge.rules.StorePolicy.Compression;
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -291,7 +289,7 @@ final class SitesReaderTest {
 
     @Test
     void readsTheAuthoritiesOfClients() throws Exception {
-        DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
+        TestCertificates.in(directory).ofEdge();
         String site = "sites: [{ hosts: a.example, origin: 'http://b', client-ca: %s }]";
 
         assertTrue(
@@ -397,8 +395,7 @@ final class SitesReaderTest {
 
     @Test
     void checksThatACertificateIsForItsHosts() throws Exception {
-        DevelopmentAuthority.ensureForHost(
-                directory, Clock.systemUTC(), new SecureRandom(), "*.a.example");
+        TestCertificates.in(directory).ofHost("*.a.example");
         String files = ", cert: hosts/_.a.example.pem, key: hosts/_.a.example-key.pem }]";
         Origins origins =
                 OriginsFile.read(

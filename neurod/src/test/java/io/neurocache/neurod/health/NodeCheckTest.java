@@ -2,14 +2,12 @@ package io.neurocache.neurod.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.tls.CertificateSource;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.health.Problem.Severity;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,9 +27,7 @@ class NodeCheckTest {
     /** Development certificates are valid for two weeks. */
     @Test
     void aCertificateIsAProblemWhenAnEighthOfItsTimeIsLeft() throws IOException {
-        ServerCertificate certificate =
-                new CertificateSource.Development(folder)
-                        .load(Clock.systemUTC(), new SecureRandom());
+        ServerCertificate certificate = TestCertificates.in(folder).ofEdge();
         ServerCertificates all = ServerCertificates.of(certificate);
         Instant end = certificate.expiresAt();
         assertEquals(List.of(), found(all, end.minus(Duration.ofDays(2))));

@@ -63,8 +63,8 @@ final class NeurodCluster implements AutoCloseable {
         this.security =
                 secret < 0
                         ? PortSecurity.NONE
-                        : new PortSecurity(
-                                SharedSecret.read(Path.of(options.get(secret + 1))), null);
+                        : PortSecurity.ofOperator(
+                                SharedSecret.read(Path.of(options.get(secret + 1))));
     }
 
     /**

@@ -2,7 +2,7 @@ package io.neurocache.neurod.process;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,8 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +48,7 @@ final class Pebble implements AutoCloseable {
      */
     Pebble(Path folder, int httpPort, int httpsPort) throws IOException {
         this.folder = folder;
-        DevelopmentAuthority.ensure(folder, Clock.systemUTC(), new SecureRandom());
+        TestCertificates.in(folder).ofEdge();
         port = freePort();
         managementPort = freePort();
         String dns = "127.0.0.1:" + freePort();

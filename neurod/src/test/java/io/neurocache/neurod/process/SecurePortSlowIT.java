@@ -52,7 +52,7 @@ class SecurePortSlowIT {
         leader.await(
                 () -> metrics(leader).matches("(?s).*\"peer_rtt_seconds\":\\{\"[0-9]\":[0-9.]+.*"),
                 "round trips");
-        assertTrue(leader.log().contains("without TLS"), leader::log);
+        assertTrue(leader.log().contains(" raft-security=mtls "), leader::log);
     }
 
     @Test
@@ -66,6 +66,9 @@ class SecurePortSlowIT {
                 long reloads = reloads(node);
                 node.signal("HUP");
                 node.await(() -> reloads(node) > reloads, "the secret is reloaded");
+            }
+            if (lines.contains(FIRST)) {
+                assertServes(old);
             }
         }
         assertServes(new SecurityFiles(secret, null).read());

@@ -16,12 +16,10 @@ import io.neurocache.edge.server.TestServer;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +46,7 @@ class Http2OriginIT {
 
     @BeforeEach
     void start() throws IOException {
-        ServerCertificate certificate =
-                DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
+        ServerCertificate certificate = TestCertificates.in(directory).ofEdge();
         origin =
                 new TestServer(
                         options -> options.withIdentity(certificate).at(TestServer.tcpOnly()));

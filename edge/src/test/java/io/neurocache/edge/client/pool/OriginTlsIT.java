@@ -10,7 +10,7 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
-import io.neurocache.edge.tls.DevelopmentAuthority;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,9 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,8 +52,7 @@ class OriginTlsIT {
 
     @BeforeEach
     void makeCertificates() throws IOException, GeneralSecurityException {
-        ServerCertificate certificate =
-                DevelopmentAuthority.ensure(directory, Clock.systemUTC(), new SecureRandom());
+        ServerCertificate certificate = TestCertificates.in(directory).ofEdge();
         KeyStore keys = KeyStore.getInstance("PKCS12");
         keys.load(null, null);
         X509Certificate[] chain = certificate.chain().toArray(X509Certificate[]::new);

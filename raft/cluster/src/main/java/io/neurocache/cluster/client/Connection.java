@@ -6,11 +6,7 @@ import io.neurocache.cluster.protocol.ReplyReader;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.auth.AuthException;
 import io.neurocache.raft.auth.ClusterTls;
-import io.neurocache.raft.auth.HandshakeClient;
 import io.neurocache.raft.auth.PortSecurity;
-import io.neurocache.raft.auth.SharedSecret;
-import io.neurocache.raft.wire.AuthFrame;
-import io.neurocache.raft.wire.AuthFrames;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
@@ -93,11 +89,6 @@ final class Connection implements AutoCloseable {
         if (tls != null) {
             startTls(tls.clientSocket(socket, host));
         }
-        SharedSecret secret = security.secret();
-        if (secret != null) {
-            HandshakeClient handshake = new HandshakeClient(secret);
-            handshake.finish(exchange(handshake.prove(exchange(handshake.begin()))));
-        }
         return this;
     }
 
@@ -110,17 +101,17 @@ final class Connection implements AutoCloseable {
             if (e.getCause() instanceof IOException lost && !(lost instanceof SSLException)) {
                 throw lost;
             }
-            throw new AuthException(
+            String other =
                     e instanceof SSLHandshakeException
                             ? "TLS handshake failed: " + e.getMessage()
-                            : "the server does not use TLS",
-                    e);
+                            : "the server does not use TLS";
+            throw new AuthException(ClusterTls.distrust(e).orElse(other), e);
         }
     }
 
-    private AuthFrame exchange(AuthFrame frame) throws IOException {
-        byte[] reply = exchange(sink -> AuthFrames.write(frame, sink));
-        return AuthFrames.readFromServer(reply, 0, reply.length);
+    /** Sends a frame with this payload, and returns the payload of the reply. */
+    byte[] exchange(byte[] payload, long deadlineNanos) throws IOException {
+        return until(deadlineNanos, () -> exchange(sink -> sink.write(payload, 0, payload.length)));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.auth.AuthException;
+import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
@@ -271,7 +272,8 @@ final class RequestExecutor implements AutoCloseable {
                 case ConnectException _ -> "connection refused";
                 case NoRouteToHostException _ -> "no route to host";
                 case SocketTimeoutException _ -> "no reply in time";
-                case SSLHandshakeException _ -> "TLS handshake failed: " + e.getMessage();
+                case SSLHandshakeException _ ->
+                        ClusterTls.distrust(e).orElse("TLS handshake failed: " + e.getMessage());
                 case WireException _ -> "the server does not speak the NeuroCache protocol";
                 default -> "connection failed: " + e.getMessage();
             };

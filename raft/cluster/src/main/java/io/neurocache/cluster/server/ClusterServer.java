@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.PurgeHistory;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.Environment;
@@ -295,6 +296,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     /** Replaces the secret and certificates for new connections, in both directions. */
     public void replaceSecurity(PortSecurity replacement) {
         raft.replaceSecurity(replacement);
+    }
+
+    /** Sets the handler for clients without a certificate, which are rejected until then. */
+    public void serveGuests(GuestHandler handler) {
+        raft.serveGuests(handler);
     }
 
     /** Returns the secret and certificates for new connections. */

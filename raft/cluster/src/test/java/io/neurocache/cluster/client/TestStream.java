@@ -28,11 +28,21 @@ public final class TestStream implements AutoCloseable {
                 Objects.requireNonNull(security.tls()).clientSocket(plain, "127.0.0.1"));
     }
 
-    /** Sends text as a frame; returns the next frame. */
-    public String ask(String text) throws IOException {
+    /** Sends text as a frame. */
+    public void send(String text) throws IOException {
         byte[] payload = text.getBytes(StandardCharsets.UTF_8);
         ByteBuffer out = ByteBuffer.allocate(4 + payload.length).putInt(payload.length);
         socket.getOutputStream().write(out.put(payload).array());
+    }
+
+    /** Waits for input; returns whether the server has closed the connection instead. */
+    public boolean isAtEnd() throws IOException {
+        return socket.getInputStream().read() < 0;
+    }
+
+    /** Sends text as a frame; returns the next frame. */
+    public String ask(String text) throws IOException {
+        send(text);
         DataInputStream in = new DataInputStream(socket.getInputStream());
         return new String(in.readNBytes(Frames.checked(in.readInt())), StandardCharsets.UTF_8);
     }

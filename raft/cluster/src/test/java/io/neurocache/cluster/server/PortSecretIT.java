@@ -1,38 +1,39 @@
 package io.neurocache.cluster.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.GuestClient;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.client.TestStream;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.AuthException;
+import io.neurocache.raft.auth.ClusterTls;
+import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.transport.PendingHandshakes;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
-import io.neurocache.raft.wire.Frames;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,15 +45,21 @@ class PortSecretIT {
     private static final String VOTE =
             "{\"rpc\":\"RequestVote\",\"term\":99,\"candidateId\":2,\"to\":1,\"lastLogIndex\":99,"
                     + "\"lastLogTerm\":99,\"transfer\":false}";
-    private static final PortSecurity SECRET = secret("the-secret-of-this-cluster-in-a-test");
-    private static final PortSecurity OTHER = secret("the-secret-of-another-cluster-in-a-test");
+    private static final String TEXT = "the-secret-of-this-cluster-in-a-test";
+    private static final String OTHER_TEXT = "the-secret-of-another-cluster-in-a-test";
+    private static final PortSecurity SECRET = PortSecurity.ofNode(secret(TEXT));
+    private static final PortSecurity OTHER = PortSecurity.ofNode(secret(OTHER_TEXT));
+    private static final PortSecurity OPERATOR = PortSecurity.ofOperator(secret(TEXT));
+    private static final String HASH = SECRET.requireSecret().authority().hash();
+    private static final PortSecurity GUEST = new PortSecurity(null, ClusterTls.ofGuest(HASH));
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir Path folder;
 
     private Servers servers;
 
-    private static PortSecurity secret(String text) {
-        return new PortSecurity(SharedSecret.of(List.of(text)), null);
+    private static SharedSecret secret(String... lines) {
+        return SharedSecret.of(List.of(lines));
     }
 
     private void start(int count) throws IOException {
@@ -78,7 +85,7 @@ class PortSecretIT {
 
     /** Checks that rejected clients had no effect, and that others are served. */
     private void assertServes() throws IOException {
-        try (RaftClient client = client(SECRET, 30_000)) {
+        try (RaftClient client = client(OPERATOR, 30_000)) {
             ByteString key = ByteString.utf8("proof");
             client.put(key, key);
             assertEquals(key, client.get(key, Consistency.LINEARIZABLE).orElseThrow().value());
@@ -88,9 +95,10 @@ class PortSecretIT {
         }
     }
 
-    private static void assertUnauthorized(RaftClient client) {
+    private static String assertUnauthorized(RaftClient client) {
         RaftClientException e = assertThrows(RaftClientException.class, client::status);
         assertEquals(RaftClientException.Reason.UNAUTHORIZED, e.reason(), e::toString);
+        return String.valueOf(e.getMessage());
     }
 
     @Test
@@ -119,6 +127,18 @@ class PortSecretIT {
         long term = servers.status(1).term();
         servers.start(3);
         assertServes();
+        for (int id : List.of(1, 3)) {
+            Servers.await(
+                    () ->
+                            servers.running(id)
+                                    .rejections()
+                                    .containsValue(ClusterTrust.OTHER_AUTHORITY),
+                    () ->
+                            "n"
+                                    + id
+                                    + " does not report the reason: "
+                                    + servers.running(id).rejections());
+        }
         assertEquals(0, servers.status(3).leader(), "the excluded member knows a leader");
         assertEquals(term, servers.status(1).term(), "the excluded member raised the term");
     }
@@ -133,121 +153,96 @@ class PortSecretIT {
         }
         try (RaftClient plain = client(PortSecurity.NONE, 5_000);
                 RaftClient other = client(OTHER, 5_000)) {
-            assertUnauthorized(plain);
-            assertUnauthorized(other);
+            assertTrue(
+                    assertUnauthorized(plain).contains("requires TLS with the cluster's secret"));
+            assertTrue(assertUnauthorized(other).contains(ClusterTrust.OTHER_AUTHORITY));
         }
         assertServes();
     }
 
     @Test
-    void peerFramesAreIgnoredBeforeTheProof() throws IOException {
+    void anOperatorCannotPoseAsANode() throws IOException {
         start(1);
         servers.leader();
-        for (String frames : List.of(HELLO, VOTE)) {
-            try (Client peer = servers.client(1)) {
-                peer.sendFrame(frames);
-                peer.sendFrame(VOTE);
-                assertTrue(peer.receiveText().startsWith("{\"rpc\":\"Refused\""));
-                assertTrue(peer.isAtEnd());
+        try (TestStream peer = TestStream.open(servers.port(1), OPERATOR)) {
+            assertTrue(peer.ask(HELLO).contains("its certificate is for clients only"));
+        }
+        assertServes();
+    }
+
+    @Test
+    void guestsAreRejectedWithoutAHandler() throws IOException {
+        start(1);
+        servers.leader();
+        for (String frame : List.of(HELLO, VOTE, "{\"id\":7,\"op\":\"status\"}")) {
+            try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
+                assertTrue(guest.ask(frame).contains("Unauthorized"));
+                assertTrue(guest.isAtEnd());
             }
         }
         assertServes();
     }
 
-    @Test
-    void requestsBeforeTheEndOfTheHandshakeAreRejected() throws IOException {
+    /** Starts a server whose handler records the requests of guests. */
+    private List<String> startForGuests(CompletableFuture<byte[]> reply) throws IOException {
         start(1);
         servers.leader();
-        try (Client client = servers.client(1)) {
-            client.sendFrame("{\"id\":1,\"op\":\"auth\",\"nonce\":\"" + "A".repeat(43) + "=\"}");
-            client.sendFrame("{\"id\":7,\"op\":\"put\",\"key\":\"a\",\"value\":\"1\"}");
-            assertTrue(client.receiveText().contains("\"proof\":"));
-            ReplyFrame reply = client.receiveFrame();
-            assertEquals(7, reply.id());
-            Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, reply.reply());
-            assertEquals(ErrorCode.UNAUTHORIZED, rejected.code());
-            assertTrue(client.isAtEnd());
+        List<String> requests = new CopyOnWriteArrayList<>();
+        servers.running(1)
+                .serveGuests(request -> {
+                    requests.add(new String(request, UTF_8));
+                    return reply;
+                });
+        return requests;
+    }
+
+    private String askAsGuest(String hash, String request) throws IOException {
+        Endpoint endpoint = Endpoint.parse(servers.address(1));
+        return new String(
+                GuestClient.exchange(endpoint, hash, request.getBytes(UTF_8), TIMEOUT), UTF_8);
+    }
+
+    @Test
+    void aGuestGetsOneReplyFromTheHandler() throws IOException {
+        List<String> requests =
+                startForGuests(CompletableFuture.completedFuture("welcome".getBytes(UTF_8)));
+        String largest = "x".repeat(GuestHandler.MAX_REQUEST_BYTES);
+
+        assertEquals("welcome", askAsGuest(HASH.substring(0, 32), largest));
+        assertTrue(askAsGuest(HASH, largest + "x").contains("Unauthorized"));
+        try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
+            assertEquals("welcome", guest.ask(VOTE));
+            assertTrue(guest.isAtEnd());
         }
         assertServes();
+        assertEquals(List.of(largest, VOTE), requests);
     }
 
     @Test
-    void recordedHandshakeCannotBeReplayed() throws IOException {
-        start(1);
-        servers.leader();
-        List<byte[]> overheard = recordHandshake();
-        try (Client again = servers.client(1)) {
-            again.sendRaw(overheard.get(0));
-            assertTrue(again.receiveText().contains("\"proof\":"));
-            again.sendRaw(overheard.get(1));
-            assertTrue(again.receiveText().contains("wrong secret"));
-            assertTrue(again.isAtEnd());
-        }
-        assertServes();
-    }
+    void aGuestSendsNothingToAnotherCluster() throws IOException {
+        List<String> requests = startForGuests(new CompletableFuture<>());
+        String other = OTHER.requireSecret().authority().hash();
 
-    /** Returns what an authenticated client sends, as recorded by a proxy. */
-    private List<byte[]> recordHandshake() throws IOException {
-        List<byte[]> frames = new ArrayList<>();
-        try (ServerSocket middle = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread honest =
-                    Thread.ofVirtual()
-                            .start(() -> {
-                                Endpoint there = new Endpoint("127.0.0.1", middle.getLocalPort());
-                                var config =
-                                        new ClientConfig(
-                                                List.of(there), Duration.ofSeconds(20), SECRET);
-                                try (RaftClient client = new RaftClient(config)) {
-                                    client.status();
-                                } catch (IOException _) {
-                                    // The proxy closes the connection.
-                                }
-                            });
-            try (Socket caller = middle.accept();
-                    Socket called = new Socket(InetAddress.getLoopbackAddress(), servers.port(1))) {
-                for (int i = 0; i < 2; i++) {
-                    frames.add(forward(caller, called));
-                    forward(called, caller);
-                }
-            }
-            honest.interrupt();
-        }
-        return frames;
-    }
-
-    private static byte[] forward(Socket from, Socket to) throws IOException {
-        DataInputStream in = new DataInputStream(from.getInputStream());
-        byte[] payload = in.readNBytes(Frames.checked(in.readInt()));
-        byte[] frame =
-                ByteBuffer.allocate(4 + payload.length).putInt(payload.length).put(payload).array();
-        to.getOutputStream().write(frame);
-        return frame;
+        AuthException e = assertThrows(AuthException.class, () -> askAsGuest(other, "invitation"));
+        assertEquals(ClusterTrust.OTHER_AUTHORITY, e.getMessage());
+        assertEquals(List.of(), requests);
     }
 
     @Test
-    void invalidHandshakesCloseTheConnection() throws IOException {
-        start(1);
-        servers.leader();
-        byte[] half = "{\"id\":1,\"op\":\"auth\",\"non".getBytes(StandardCharsets.US_ASCII);
-        List<byte[]> bad =
-                List.of(
-                        ByteBuffer.allocate(4).putInt(0).array(),
-                        ByteBuffer.allocate(4).putInt(1025).array(),
-                        ByteBuffer.allocate(4).putInt(Frames.MAX_BYTES).array(),
-                        ByteBuffer.allocate(4).putInt(-1).array(),
-                        ByteBuffer.allocate(4 + half.length).putInt(half.length).put(half).array());
-        for (byte[] bytes : bad) {
-            try (Client client = servers.client(1)) {
-                client.sendRaw(bytes);
-                assertEquals(ErrorCode.UNAUTHORIZED, ((Reply.Failed) client.receive()).code());
-                assertTrue(client.isAtEnd());
-            }
+    void aSecondFrameOfAGuestIsRejected() throws IOException {
+        List<String> requests = startForGuests(new CompletableFuture<>());
+        try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
+            guest.send("first");
+            assertTrue(guest.ask("second").contains("Unauthorized"));
+            assertTrue(guest.isAtEnd());
         }
-        try (Client client = servers.client(1)) {
-            client.sendRaw(new byte[] {0, 0});
-            client.closeOutput();
-            assertTrue(client.isAtEnd(), "closing during the handshake ends the connection");
-        }
+        assertEquals(List.of("first"), requests);
+    }
+
+    @Test
+    void aHandlerThatFailsEndsOnlyThatRequest() throws IOException {
+        var _ = startForGuests(CompletableFuture.failedFuture(new IOException("injected")));
+        assertTrue(askAsGuest(HASH, "invitation").contains("Internal"));
         assertServes();
     }
 
@@ -261,12 +256,30 @@ class PortSecretIT {
                 silent.add(servers.client(1));
             }
             assertServes();
+            try (TestStream guest = TestStream.open(servers.port(1), GUEST)) {
+                assertTrue(guest.isAtEnd(), "a silent guest was not closed after the timeout");
+            }
             assertTrue(silent.getFirst().isAtEnd(), "the oldest was closed");
             assertTrue(silent.getLast().isAtEnd(), "the latest was not closed after the timeout");
         } finally {
             for (Client one : silent) {
                 one.close();
             }
+        }
+    }
+
+    @Test
+    void aRotationClosesNoConnectionAndLocksNoOperatorOut() throws IOException {
+        start(1);
+        servers.leader();
+        try (RaftClient open = client(OPERATOR, 30_000)) {
+            open.status();
+            for (SharedSecret step : List.of(secret(TEXT, OTHER_TEXT), secret(OTHER_TEXT, TEXT))) {
+                servers.running(1).replaceSecurity(PortSecurity.ofNode(step));
+                assertServes();
+            }
+            servers.running(1).replaceSecurity(OTHER);
+            assertEquals(1, open.status().leader(), "only the first connection has been accepted");
         }
     }
 

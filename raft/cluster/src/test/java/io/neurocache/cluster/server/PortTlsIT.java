@@ -70,10 +70,6 @@ class PortTlsIT {
         return new PortSecurity(null, ClusterTls.read(files));
     }
 
-    private static PortSecurity withSecret(PortSecurity security) {
-        return new PortSecurity(WORD, security.tls());
-    }
-
     private void start(int count, PortSecurity security) throws IOException {
         servers = new Servers(folder, count);
         servers.configure(config -> Configs.withSecurity(config, security));
@@ -120,11 +116,10 @@ class PortTlsIT {
     }
 
     @Test
-    void secretAndCertificateAreBothRequired() throws IOException {
-        start(3, withSecret(member));
-        assertServes(withSecret(operator));
-        assertUnauthorized(operator);
-        assertUnauthorized(new PortSecurity(WORD, null));
+    void withCertificatesOfAnotherAuthorityTheSecretOpensNoConnection() throws IOException {
+        start(1, new PortSecurity(WORD, member.tls()));
+        assertServes(operator);
+        assertUnauthorized(PortSecurity.ofOperator(WORD));
     }
 
     @Test

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.ClusterText;
 import io.neurocache.cluster.protocol.ReplyFrame;
-import io.neurocache.raft.wire.AuthFrames;
-import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.WireException;
 import io.neurocache.raft.wire.WireText;
@@ -75,20 +73,6 @@ class ProtocolDocumentTest {
 
     private static String textOf(ReplyFrame frame) {
         return ClusterText.text(frame.id(), frame.reply());
-    }
-
-    @Test
-    void handshakeRoundTrips() throws WireException {
-        for (String line : blocks("auth")) {
-            byte[] json = line.substring(2).getBytes(java.nio.charset.StandardCharsets.UTF_8);
-            ByteSink again = new ByteSink();
-            AuthFrames.write(
-                    line.startsWith("> ")
-                            ? AuthFrames.readFromClient(json, 0, json.length)
-                            : AuthFrames.readFromServer(json, 0, json.length),
-                    again);
-            assertEquals(line.substring(2), again.toString());
-        }
     }
 
     @Test

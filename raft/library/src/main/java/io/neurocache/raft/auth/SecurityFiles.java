@@ -12,19 +12,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record SecurityFiles(@Nullable Path secret, @Nullable TlsFiles tls) {
 
-    /** Returns whether there is no authentication. */
+    /** Returns whether there are no files. */
     public boolean isNone() {
         return secret == null && tls == null;
     }
 
     /**
-     * Reads all files.
+     * Reads all files. Without certificate files, the secret issues those of an operator.
      *
      * @throws IOException if a file cannot be read, or its content is invalid
      */
     public PortSecurity read() throws IOException {
-        return new PortSecurity(
-                secret == null ? null : SharedSecret.read(secret),
-                tls == null ? null : ClusterTls.read(tls));
+        SharedSecret shared = secret == null ? null : SharedSecret.read(secret);
+        if (tls != null) {
+            return new PortSecurity(shared, ClusterTls.read(tls));
+        }
+        return shared == null ? PortSecurity.NONE : PortSecurity.ofOperator(shared);
     }
 }

@@ -3,49 +3,42 @@ package io.neurocache.raft.auth;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Check;
-import io.neurocache.base.Sha256;
+import io.neurocache.base.x509.ClusterAuthority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
-import javax.crypto.Mac;
-import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The secret that the members and operators of a cluster share. It is proved in a handshake and
- * never sent.
+ * The secret that the members and operators of a cluster share. Everything else is derived from it
+ * by HKDF-SHA-256 (RFC 5869), without a salt and with a label for each purpose: the cluster's
+ * {@linkplain #authority certificate authority}, the key that {@linkplain #seal seals} small values
+ * for the replicated log, and {@linkplain #keys other keys}.
  *
- * <p>A proof is an HMAC-SHA-256 (RFC 2104) over the side that proves and the nonces of both sides,
- * so it cannot be reused by the other side or on another connection. There may be several secrets:
- * the first one is used for proofs, and all are accepted. This allows rotation without downtime:
- * first add the new secret after the old one on every server, then move it to the front, then
- * remove the old one.
- *
- * <p>It also {@linkplain #seal seals} small values for the replicated log, which is stored and,
- * without TLS, sent in the clear.
+ * <p>There may be several secrets: the first one seals and signs, and all are accepted. This allows
+ * rotation without downtime: first add the new secret after the old one on every server, then move
+ * it to the front, then remove the old one.
  *
  * <p>Immutable; safe from any thread.
  */
 public final class SharedSecret {
-    /** The size of a nonce in bytes. */
-    public static final int NONCE_BYTES = 32;
-
-    /** The minimum length: a recorded handshake allows offline attacks on short secrets. */
+    /** The minimum length: any certificate of the cluster allows offline attacks on short ones. */
     public static final int MIN_CHARACTERS = 32;
 
     /** The maximum length. */
@@ -55,32 +48,20 @@ public final class SharedSecret {
     public static final int MAX_SECRETS = 4;
 
     private static final int MAX_FILE_BYTES = MAX_SECRETS * (MAX_CHARACTERS + 2);
-    private static final String ALGORITHM = "HmacSHA256";
+
     private static final String CIPHER = "AES/GCM/NoPadding";
     private static final int CIPHER_NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
-    private static final byte[] SEALING = "neurocache seal 1".getBytes(US_ASCII);
-    private static final int SEALING_KEY_BYTES = 32;
+    private static final String SEALING = "seal";
+    private static final int KEY_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final List<SecretKeySpec> keys;
+    private final List<String> secrets;
+    private final ClusterAuthority authority;
 
-    /** The side that creates a proof. */
-    public enum Side {
-        /** The side that made the connection. */
-        CLIENT("neurocache raft 1 caller"),
-        /** The side that accepted the connection. */
-        SERVER("neurocache raft 1 called");
-
-        private final String label;
-
-        Side(String label) {
-            this.label = label;
-        }
-    }
-
-    private SharedSecret(List<SecretKeySpec> keys) {
-        this.keys = List.copyOf(keys);
+    private SharedSecret(List<String> secrets) {
+        this.secrets = List.copyOf(secrets);
+        this.authority = new ClusterAuthority(derive("ca", ClusterAuthority.SEED_BYTES));
     }
 
     /** Creates an instance from 1 to {@link #MAX_SECRETS} secrets. */
@@ -89,13 +70,20 @@ public final class SharedSecret {
                 !secrets.isEmpty() && secrets.size() <= MAX_SECRETS,
                 "there must be 1 to 4 secrets",
                 secrets.size());
-        List<SecretKeySpec> keys = new ArrayList<>();
-        for (String secret : secrets) {
-            Check.argument(
-                    isSecret(secret), "a secret must have 32 to 512 visible ASCII characters");
-            keys.add(new SecretKeySpec(secret.getBytes(US_ASCII), ALGORITHM));
+        Check.argument(
+                secrets.stream().allMatch(SharedSecret::isSecret),
+                "a secret must have 32 to 512 visible ASCII characters");
+        return new SharedSecret(secrets);
+    }
+
+    /** Writes a random secret to a file that only its owner can read, unless the file exists. */
+    public static void createIfMissing(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            byte[] bytes = new byte[KEY_BYTES];
+            RANDOM.nextBytes(bytes);
+            String text = HexFormat.of().formatHex(bytes) + "\n";
+            AtomicFiles.writeSecret(file, text.getBytes(US_ASCII));
         }
-        return new SharedSecret(keys);
     }
 
     /**
@@ -129,39 +117,39 @@ public final class SharedSecret {
                 && text.chars().allMatch(c -> c > ' ' && c < 0x7f);
     }
 
-    /** Returns a new random nonce. */
-    public static byte[] nonce() {
-        byte[] nonce = new byte[NONCE_BYTES];
-        RANDOM.nextBytes(nonce);
-        return nonce;
+    /** Returns the content of a file with these secrets. */
+    public String text() {
+        return String.join("\n", secrets) + "\n";
     }
 
-    /** Returns a proof with the first secret. */
-    public byte[] prove(Side side, byte[] clientNonce, byte[] serverNonce) {
-        return proof(keys.getFirst(), side, clientNonce, serverNonce);
+    /** Returns the cluster's certificate authority. */
+    public ClusterAuthority authority() {
+        return authority;
     }
 
-    /**
-     * Returns whether a proof matches one of the secrets; takes the same time for each wrong one.
-     */
-    public boolean isProof(Side side, byte[] clientNonce, byte[] serverNonce, byte[] proof) {
-        boolean found = false;
-        for (SecretKeySpec key : keys) {
-            found |= MessageDigest.isEqual(proof(key, side, clientNonce, serverNonce), proof);
+    /** Returns a key of 32 bytes for each secret. Sign with the first one, and accept all. */
+    public List<byte[]> keys(String purpose) {
+        return derive(purpose, KEY_BYTES);
+    }
+
+    /** Returns a bearer token for each secret, which shows the admin API that a client has it. */
+    public List<String> adminTokens() {
+        return keys("admin").stream().map(HexFormat.of()::formatHex).toList();
+    }
+
+    private List<byte[]> derive(String purpose, int length) {
+        byte[] label = ("neurocache " + purpose + " 1").getBytes(US_ASCII);
+        List<byte[]> keys = new ArrayList<>();
+        try {
+            for (String secret : secrets) {
+                var input = HKDFParameterSpec.ofExtract().addIKM(secret.getBytes(US_ASCII));
+                keys.add(
+                        KDF.getInstance("HKDF-SHA256").deriveData(input.thenExpand(label, length)));
+            }
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError("HKDF is not available", e);
         }
-        return found;
-    }
-
-    private static byte[] proof(
-            SecretKeySpec key, Side side, byte[] clientNonce, byte[] serverNonce) {
-        Check.argument(
-                clientNonce.length == NONCE_BYTES && serverNonce.length == NONCE_BYTES,
-                "a nonce must have 32 bytes");
-        Mac mac = Sha256.newMac(key.getEncoded());
-        mac.update(side.label.getBytes(US_ASCII));
-        mac.update(clientNonce);
-        mac.update(serverNonce);
-        return mac.doFinal();
+        return keys;
     }
 
     /**
@@ -174,7 +162,8 @@ public final class SharedSecret {
         RANDOM.nextBytes(nonce);
         try {
             byte[] encrypted =
-                    cipher(Cipher.ENCRYPT_MODE, keys.getFirst(), name, nonce).doFinal(value);
+                    cipher(Cipher.ENCRYPT_MODE, keys(SEALING).getFirst(), name, nonce)
+                            .doFinal(value);
             byte[] sealed = Arrays.copyOf(nonce, nonce.length + encrypted.length);
             System.arraycopy(encrypted, 0, sealed, nonce.length, encrypted.length);
             return sealed;
@@ -198,12 +187,13 @@ public final class SharedSecret {
             return Optional.empty();
         }
         byte[] nonce = Arrays.copyOf(sealed, CIPHER_NONCE_BYTES);
-        for (SecretKeySpec key : keys) {
+        List<byte[]> keys = keys(SEALING);
+        for (int i = 0; i < keys.size(); i++) {
             try {
                 byte[] value =
-                        cipher(Cipher.DECRYPT_MODE, key, name, nonce)
+                        cipher(Cipher.DECRYPT_MODE, keys.get(i), name, nonce)
                                 .doFinal(sealed, nonce.length, sealed.length - nonce.length);
-                return Optional.of(new Opened(value, key.equals(keys.getFirst())));
+                return Optional.of(new Opened(value, i == 0));
             } catch (AEADBadTagException _) {
                 // Sealed with another secret, or not by us: the next one may fit.
             } catch (GeneralSecurityException e) {
@@ -213,17 +203,10 @@ public final class SharedSecret {
         return Optional.empty();
     }
 
-    private static Cipher cipher(int mode, SecretKeySpec secret, String name, byte[] nonce)
+    private static Cipher cipher(int mode, byte[] key, String name, byte[] nonce)
             throws GeneralSecurityException {
-        SecretKey key =
-                KDF.getInstance("HKDF-SHA256")
-                        .deriveKey(
-                                "AES",
-                                HKDFParameterSpec.ofExtract()
-                                        .addIKM(secret)
-                                        .thenExpand(SEALING, SEALING_KEY_BYTES));
         Cipher cipher = Cipher.getInstance(CIPHER);
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
+        cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, nonce));
         cipher.updateAAD(name.getBytes(UTF_8));
         return cipher;
     }
@@ -231,6 +214,6 @@ public final class SharedSecret {
     /** Does not reveal the secrets. */
     @Override
     public String toString() {
-        return "SharedSecret[" + keys.size() + "]";
+        return "SharedSecret[" + secrets.size() + "]";
     }
 }

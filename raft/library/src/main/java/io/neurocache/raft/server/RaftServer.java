@@ -15,6 +15,7 @@ import io.neurocache.raft.Event;
 import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
+import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.store.BootstrapRecord;
 import io.neurocache.raft.store.RaftStorage;
@@ -187,14 +188,21 @@ public final class RaftServer implements AutoCloseable {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        PortConnection connection =
-                                                new PortConnection(driver(), sink);
-                                        pipelines.initServer(channel, connection);
+                                        accept(channel, sink);
                                     }
                                 })
                         .bind(config.listen());
         threads.await(binding);
         return binding.channel();
+    }
+
+    private void accept(Channel channel, ByteSink sink) {
+        pipelines.initServer(
+                channel,
+                () -> new PortConnection(driver(), sink),
+                reason ->
+                        driver().connections()
+                                .rejectedPeer(String.valueOf(channel.remoteAddress()), reason));
     }
 
     private void tick() {
@@ -298,6 +306,11 @@ public final class RaftServer implements AutoCloseable {
     /** Replaces the secret and certificates for new connections, in both directions. */
     public void replaceSecurity(PortSecurity replacement) {
         security = replacement;
+    }
+
+    /** Sets the handler for clients without a certificate, which are rejected until then. */
+    public void serveGuests(GuestHandler handler) {
+        pipelines.serveGuests(handler);
     }
 
     /** Returns the secret and certificates for new connections. */

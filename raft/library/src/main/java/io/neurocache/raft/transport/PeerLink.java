@@ -6,10 +6,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.neurocache.raft.Message;
-import io.neurocache.raft.wire.AuthFrame;
-import io.neurocache.raft.wire.AuthFrames;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.PeerFrame;
 import io.neurocache.raft.wire.PeerReader;
 import io.neurocache.raft.wire.PeerWriter;
@@ -156,6 +155,7 @@ public final class PeerLink {
     }
 
     private void untrusted(String reason) {
+        rejection = reason;
         warnOnce("n{} cannot authenticate with n{} at {}:{}: {}", reason);
     }
 
@@ -272,10 +272,12 @@ public final class PeerLink {
         public void frame(byte[] bytes, int offset, int length) {
             unansweredHellos = 0;
             try {
-                if (!PeerReader.isPeer(bytes, offset, length)
-                        && AuthFrames.readFromServer(bytes, offset, length)
-                                instanceof AuthFrame.Refused(var code, String message)) {
-                    rejected(code, message);
+                ErrorReply error =
+                        PeerReader.isPeer(bytes, offset, length)
+                                ? null
+                                : ErrorReply.read(bytes, offset, length);
+                if (error != null) {
+                    rejected(error.code(), error.message());
                     return;
                 }
                 switch (PeerReader.read(bytes, offset, length)) {

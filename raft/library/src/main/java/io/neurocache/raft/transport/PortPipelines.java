@@ -7,17 +7,18 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import io.neurocache.raft.auth.ClusterTls;
+import io.neurocache.raft.auth.GuestHandler;
 import io.neurocache.raft.auth.PortSecurity;
-import io.neurocache.raft.auth.SharedSecret;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sets up the pipeline of a connection: TLS if it is configured, then the handshake with the shared
- * secret, then frames. Until all of this succeeds, the connection counts as a pending handshake and
- * its receiver is not notified.
+ * Sets up the pipeline of a connection: TLS if it is configured, then frames. Until the other side
+ * has presented its certificate, the connection counts as a pending handshake and its receiver is
+ * not notified.
  *
  * <p>The cryptography of TLS handshakes runs on another thread, so that unauthenticated clients do
  * not block the event loop.
@@ -31,7 +32,7 @@ public final class PortPipelines {
     /** The same with a TLS engine and an incomplete TLS record. */
     private static final int TLS_CONNECTION_BYTES = 24 << 10;
 
-    /** A connection and the frames of the secret's handshake. */
+    /** What an outgoing handshake is charged; there is at most one for each member. */
     private static final int HANDSHAKE_BYTES = 6 << 10;
 
     /** During a TLS handshake, the JDK also buffers a message of up to 32 KiB. */
@@ -42,6 +43,7 @@ public final class PortPipelines {
     private final PendingHandshakes incoming;
     private final PendingHandshakes outgoing;
     private final Executor handshakes;
+    private volatile @Nullable GuestHandler guests;
 
     /**
      * Creates pipelines for an event loop.
@@ -58,23 +60,40 @@ public final class PortPipelines {
         this.handshakes = handshakes;
     }
 
-    /** Sets up an incoming connection. */
-    public void initServer(Channel channel, FrameReceiver receiver) {
+    /** Sets the handler for the guests of later connections. Safe from any thread. */
+    public void serveGuests(GuestHandler handler) {
+        guests = handler;
+    }
+
+    /**
+     * Sets up an incoming connection.
+     *
+     * @param receiver called when the client is authenticated
+     * @param onTlsFailure gets the reason if one side rejects the other's certificate
+     */
+    public void initServer(
+            Channel channel, Supplier<FrameReceiver> receiver, Consumer<String> onTlsFailure) {
         keepAlive(channel.config());
-        PortSecurity required = security.get();
-        ClusterTls tls = required.tls();
-        SharedSecret secret = required.secret();
-        if (!required.isNone()) {
-            incoming.add(channel, tls == null ? HANDSHAKE_BYTES : TLS_HANDSHAKE_BYTES);
+        ChannelPipeline pipeline = channel.pipeline();
+        ClusterTls tls = security.get().tls();
+        if (tls == null) {
+            pipeline.addLast(new FrameConnection(receiver.get(), buffers));
+            return;
         }
-        Runnable onOpen = () -> incoming.completed(channel);
-        if (tls != null) {
-            Runnable onTls = secret == null ? onOpen : () -> {};
-            tls(channel.pipeline(), tls.serverEngine(), new TlsGate(_ -> {}, onTls));
-        }
-        FrameReceiver frames =
-                secret == null ? receiver : new ServerHandshakeGate(secret, receiver, onOpen);
-        channel.pipeline().addLast(new FrameConnection(frames, buffers));
+        incoming.add(channel, TLS_HANDSHAKE_BYTES);
+        SSLEngine engine = tls.serverEngine();
+        // Every client is a guest until its certificate is known.
+        var guest = new FrameConnection(new GuestReceiver(guests, channel.eventLoop()), buffers);
+        Runnable onOpen =
+                () -> {
+                    if (ClusterTls.isAuthenticated(engine.getSession())) {
+                        incoming.completed(channel);
+                        pipeline.remove(guest)
+                                .addLast(new FrameConnection(receiver.get(), buffers));
+                    }
+                };
+        tls(pipeline, engine, new TlsGate(onTlsFailure, onOpen));
+        pipeline.addLast(guest);
     }
 
     /**
@@ -89,20 +108,13 @@ public final class PortPipelines {
             int port,
             FrameReceiver receiver,
             Consumer<String> onTlsFailure) {
-        PortSecurity required = security.get();
-        ClusterTls tls = required.tls();
-        SharedSecret secret = required.secret();
-        if (!required.isNone()) {
-            outgoing.add(channel, HANDSHAKE_BYTES);
-        }
-        Runnable onOpen = () -> outgoing.completed(channel);
+        ClusterTls tls = security.get().tls();
         if (tls != null) {
-            Runnable onTls = secret == null ? onOpen : () -> {};
-            tls(channel.pipeline(), tls.clientEngine(host, port), new TlsGate(onTlsFailure, onTls));
+            outgoing.add(channel, HANDSHAKE_BYTES);
+            TlsGate gate = new TlsGate(onTlsFailure, () -> outgoing.completed(channel));
+            tls(channel.pipeline(), tls.clientEngine(host, port), gate);
         }
-        FrameReceiver frames =
-                secret == null ? receiver : new ClientHandshakeGate(secret, receiver, onOpen);
-        channel.pipeline().addLast(new FrameConnection(frames, buffers));
+        channel.pipeline().addLast(new FrameConnection(receiver, buffers));
     }
 
     /** Lets the kernel detect dead peers; the short intervals are supported only on Linux. */

@@ -8,6 +8,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
@@ -24,10 +25,11 @@ import org.slf4j.LoggerFactory;
 final class TlsGate extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(TlsGate.class);
 
-    private static final ErrorReply TLS_REQUIRED =
+    static final ErrorReply CERTIFICATE_REQUIRED =
             new ErrorReply(
                     ErrorCode.UNAUTHORIZED,
-                    "this port requires TLS with a certificate signed by the cluster's authority");
+                    "this port requires TLS with the cluster's secret or a certificate of its"
+                            + " authority");
 
     private final Consumer<String> onFailure;
     private final Runnable onOpen;
@@ -36,7 +38,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     /**
      * Creates a closed gate.
      *
-     * @param onFailure gets the reason if the handshake fails
+     * @param onFailure gets the reason if the two sides are not set up for each other; not called
+     *     for a lost connection
      * @param onOpen runs when the handshake has succeeded
      */
     TlsGate(Consumer<String> onFailure, Runnable onOpen) {
@@ -63,15 +66,19 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             onOpen.run();
             ctx.fireChannelActive();
         } else {
-            Throwable cause = handshake.cause();
-            log.debug(
-                    "{} TLS handshake failed: {}",
-                    ctx.channel().remoteAddress(),
-                    cause.getMessage());
-            onFailure.accept(String.valueOf(cause.getMessage()));
-            if (cause instanceof NotSslRecordException) {
-                replyInPlaintext(ctx);
-            }
+            failed(ctx, handshake.cause());
+        }
+    }
+
+    private void failed(ChannelHandlerContext ctx, Throwable cause) {
+        log.debug("{} TLS handshake failed: {}", ctx.channel().remoteAddress(), cause.toString());
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
+        if (!(cause instanceof NotSslRecordException)) {
+            ClusterTls.distrust(cause).ifPresent(onFailure);
+        } else if (tls != null && tls.engine().getUseClientMode()) {
+            onFailure.accept("it does not use TLS; all nodes need the same secret or authority");
+        } else {
+            replyInPlaintext(ctx);
         }
     }
 
@@ -88,7 +95,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
         if (tls != null) {
             ByteSink sink = new ByteSink();
             int start = sink.beginFrame();
-            TLS_REQUIRED.write(WireException.NO_ID, sink);
+            CERTIFICATE_REQUIRED.write(WireException.NO_ID, sink);
             sink.endFrame(start);
             var _ = tls.writeAndFlush(Unpooled.copiedBuffer(sink.array(), 0, sink.length()));
         }
@@ -101,6 +108,10 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
                 || (cause instanceof DecoderException
                         && cause.getCause() instanceof SSLException)) {
             log.debug("{} TLS error: {}", ctx.channel().remoteAddress(), cause.getMessage());
+            if (isOpen) {
+                // A server rejects a certificate after the client's handshake has ended.
+                ClusterTls.distrust(cause).ifPresent(onFailure);
+            }
             var _ = ctx.close();
         } else {
             ctx.fireExceptionCaught(cause);

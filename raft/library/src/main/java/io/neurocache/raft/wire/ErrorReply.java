@@ -1,6 +1,8 @@
 package io.neurocache.raft.wire;
 
+import io.neurocache.raft.ByteString;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reason why a request failed.
@@ -48,6 +50,18 @@ public record ErrorReply(ErrorCode code, String message, String leader) {
     public static void end(String message, ByteSink sink) {
         JsonText.string(sink.ascii(",\"message\":"), message);
         sink.ascii("}}");
+    }
+
+    /**
+     * Reads a reply; returns null if it is not an error.
+     *
+     * @throws WireException if it is malformed
+     */
+    public static @Nullable ErrorReply read(byte[] bytes, int offset, int length)
+            throws WireException {
+        ByteString frame = ByteString.wrap(bytes, offset, length);
+        Fields error = Fields.of(frame, Set.of("error"), ErrorCode.INVALID_REQUEST).error();
+        return error == null ? null : of(error);
     }
 
     /**

@@ -18,7 +18,12 @@ class ClusterTlsIT {
     void acceptsMatchingFiles() throws Exception {
         TlsFiles good = new TestAuthority(folder).member("n1");
         assertEquals(
-                "CN=n1", ClusterTls.read(good).certificate().getSubjectX500Principal().getName());
+                "CN=n1",
+                ClusterTls.read(good)
+                        .certificate()
+                        .orElseThrow()
+                        .getSubjectX500Principal()
+                        .getName());
     }
 
     @Test

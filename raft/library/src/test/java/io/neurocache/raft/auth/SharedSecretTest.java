@@ -3,27 +3,24 @@ package io.neurocache.raft.auth;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.raft.auth.SharedSecret.Side;
-import io.neurocache.raft.wire.AuthFrame;
-import io.neurocache.raft.wire.AuthFrames;
-import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.ErrorCode;
-import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The shared secret and both sides of its handshake. */
+/** The shared secret and what is derived from it. */
 class SharedSecretTest {
     private static final String OLD = "an-old-secret-of-thirty-two-or-more";
     private static final String NEW = "another-secret-of-thirty-two-or-more";
@@ -32,21 +29,48 @@ class SharedSecretTest {
 
     @TempDir Path folder;
 
-    private final byte[] clientNonce = SharedSecret.nonce();
-    private final byte[] serverNonce = SharedSecret.nonce();
     private final SharedSecret secret = SharedSecret.of(List.of(OLD));
 
+    /** Computed by an independent implementation. A change locks every cluster out of itself. */
+    @ParameterizedTest
+    @CsvSource({
+        "example-secret-of-32-characters-or-more, "
+                + "6314b130ae8517a3c7138b00f798d556b67066d41ee87daf2e135f4cfa01b6ad",
+        "an-old-secret-of-thirty-two-or-more, "
+                + "9697d1b1897491de454e59e5d0de1bcde8fbc4153a063e953b4dfc88a9b36a74",
+        "another-secret-of-thirty-two-or-more, "
+                + "4e0900070f63c8879656c491a92b4dcfdde86e51925977af0624a0f5a2e0d9a4",
+        "ssssssssssssssssssssssssssssssss, "
+                + "b5dfe89cfdf19ea363336c6343085a5c2d5d2cca0d8de7f7f1bf41620039e3c0"
+    })
+    void theAuthorityHasItsKnownKey(String text, String hash) {
+        assertEquals(hash, SharedSecret.of(List.of(text)).authority().hash());
+    }
+
     @Test
-    void proofIsValidForOneSideAndHandshake() {
-        byte[] proof = secret.prove(Side.CLIENT, clientNonce, serverNonce);
-        assertTrue(secret.isProof(Side.CLIENT, clientNonce, serverNonce, proof));
-        assertFalse(secret.isProof(Side.SERVER, clientNonce, serverNonce, proof), "sent back");
-        assertFalse(secret.isProof(Side.CLIENT, serverNonce, clientNonce, proof), "turned round");
-        assertFalse(
-                secret.isProof(Side.CLIENT, clientNonce, SharedSecret.nonce(), proof), "replayed");
-        assertFalse(secret.isProof(Side.CLIENT, clientNonce, serverNonce, new byte[0]), "empty");
-        SharedSecret other = SharedSecret.of(List.of(NEW));
-        assertFalse(other.isProof(Side.CLIENT, clientNonce, serverNonce, proof), "another secret");
+    void keysDependOnTheirPurposeAndSecret() {
+        assertEquals(
+                List.of("548386ac63d677e7552391921513191e87f058d6bdc7755e84554d806e7586c0"),
+                secret.adminTokens());
+        assertFalse(Arrays.equals(secret.keys("a").getFirst(), secret.keys("b").getFirst()));
+        List<byte[]> rotated = SharedSecret.of(List.of(NEW, OLD)).keys("a");
+        assertArrayEquals(secret.keys("a").getFirst(), rotated.getLast());
+        assertFalse(Arrays.equals(rotated.getFirst(), rotated.getLast()));
+    }
+
+    @Test
+    void aGeneratedSecretIsRandomPrivateAndKept() throws IOException {
+        Path file = folder.resolve("secret");
+        SharedSecret.createIfMissing(file);
+        String text = SharedSecret.read(file).text();
+        SharedSecret.createIfMissing(file);
+        SharedSecret.createIfMissing(folder.resolve("other"));
+
+        assertTrue(text.matches("[0-9a-f]{64}\\n"));
+        assertEquals(text, Files.readString(file));
+        assertNotEquals(text, Files.readString(folder.resolve("other")));
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
 
     @Test
@@ -71,99 +95,10 @@ class SharedSecretTest {
     }
 
     @Test
-    void secretCanBeRotatedWithoutDowntime() throws Exception {
-        List<List<String>> steps =
-                List.of(List.of(OLD), List.of(OLD, NEW), List.of(NEW, OLD), List.of(NEW));
-        for (int i = 0; i + 1 < steps.size(); i++) {
-            SharedSecret before = SharedSecret.of(steps.get(i));
-            SharedSecret after = SharedSecret.of(steps.get(i + 1));
-            assertEquals("Accepted", outcome(before, after), "step " + i);
-            assertEquals("Accepted", outcome(after, before), "step " + i);
-        }
-    }
-
-    @Test
-    void bothSidesRejectAnotherSecret() throws Exception {
-        SharedSecret other = SharedSecret.of(List.of(NEW));
-        assertEquals("the server did not prove that it knows the secret", outcome(secret, other));
-    }
-
-    /** Runs a handshake with encoded frames; returns the last frame's type or the error. */
-    private static String outcome(SharedSecret clientSecret, SharedSecret serverSecret)
-            throws IOException {
-        HandshakeClient client = new HandshakeClient(clientSecret);
-        HandshakeServer server = new HandshakeServer(serverSecret);
-        try {
-            AuthFrame proof = client.prove(exchange(server, client.begin()));
-            AuthFrame last = exchange(server, proof);
-            client.finish(last);
-            return last.getClass().getSimpleName();
-        } catch (AuthException e) {
-            return String.valueOf(e.getMessage());
-        }
-    }
-
-    private static AuthFrame exchange(HandshakeServer server, AuthFrame asked)
-            throws WireException {
-        byte[] bytes = bytes(asked);
-        byte[] reply = bytes(server.handle(bytes, 0, bytes.length));
-        return AuthFrames.readFromServer(reply, 0, reply.length);
-    }
-
-    private static byte[] bytes(AuthFrame frame) {
-        ByteSink sink = new ByteSink();
-        AuthFrames.write(frame, sink);
-        return java.util.Arrays.copyOf(sink.array(), sink.length());
-    }
-
-    @Test
-    void serverExpectsTwoFramesInOrder() throws Exception {
-        AuthFrame begin = new HandshakeClient(secret).begin();
-        AuthFrame prove =
-                new AuthFrame.Prove(
-                        2,
-                        io.neurocache.raft.ByteString.wrap(
-                                secret.prove(Side.CLIENT, clientNonce, serverNonce)));
-        assertRejected(new HandshakeServer(secret), bytes(prove), "send a nonce first");
-        HandshakeServer server = new HandshakeServer(secret);
-        exchange(server, begin);
-        assertRejected(server, bytes(begin), "already started");
-        assertRejected(server, bytes(prove), "wrong secret");
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{}",
-                "[]",
-                "x",
-                "{\"id\":1,\"op\":\"get\",\"key\":\"a\"}",
-                "{\"id\":1,\"op\":\"auth\"}",
-                "{\"id\":1,\"op\":\"auth\",\"nonce\":\"\"}",
-                "{\"id\":1,\"op\":\"auth\",\"nonce\":\"AAAA\"}",
-                "{\"id\":1,\"op\":\"auth\",\"nonce\":7}",
-                "{\"id\":1,\"op\":\"auth\",\"nonce\":\"*\"}",
-                "{\"id\":1,\"op\":\"auth\",\"op\":\"auth\"}",
-                "{\"id\":1,\"op\":\"auth\"}{}",
-                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"c\",\"from\":2,\"to\":1,\"directory\":3}"
-            })
-    void otherFramesAreUnauthorized(String text) {
-        assertRejected(new HandshakeServer(secret), text.getBytes(StandardCharsets.UTF_8), "");
-    }
-
-    private static void assertRejected(HandshakeServer server, byte[] bytes, String why) {
-        WireException e =
-                assertThrows(WireException.class, () -> server.handle(bytes, 0, bytes.length));
-        assertEquals(ErrorCode.UNAUTHORIZED, e.code());
-        assertTrue(e.getMessage().contains(why), e.getMessage());
-    }
-
-    @Test
     void fileContainsASecretPerLine() throws IOException {
         Path file = Files.writeString(folder.resolve("secret"), OLD + "\r\n\n" + NEW + "\n");
         SharedSecret read = SharedSecret.read(file);
-        byte[] proof = SharedSecret.of(List.of(NEW)).prove(Side.CLIENT, clientNonce, serverNonce);
-        assertTrue(read.isProof(Side.CLIENT, clientNonce, serverNonce, proof));
+        assertEquals(OLD + "\n" + NEW + "\n", read.text());
         assertFalse(read.toString().contains("secret-of"), read::toString);
     }
 

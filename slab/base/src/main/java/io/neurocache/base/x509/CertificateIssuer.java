@@ -43,6 +43,11 @@ public final class CertificateIssuer {
     private static final byte[] SERVER_AUTHENTICATION = Der.oid("1.3.6.1.5.5.7.3.1");
     private static final byte[] CLIENT_AUTHENTICATION = Der.oid("1.3.6.1.5.5.7.3.2");
 
+    // The extensions with the usage of a key.
+    static final byte[] SERVER = usage(SERVER_AUTHENTICATION);
+    static final byte[] CLIENT = usage(CLIENT_AUTHENTICATION);
+    static final byte[] SERVER_AND_CLIENT = usage(SERVER_AUTHENTICATION, CLIENT_AUTHENTICATION);
+
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
@@ -56,7 +61,7 @@ public final class CertificateIssuer {
     public record Validity(Instant from, Instant to) {}
 
     /** A certificate authority, and the key that it signs with. */
-    public record Authority(X509Certificate certificate, PrivateKey key) {}
+    record Authority(X509Certificate certificate, PrivateKey key) {}
 
     /** Creates a P-256 key pair. */
     public KeyPair newKeys() throws GeneralSecurityException {
@@ -92,30 +97,16 @@ public final class CertificateIssuer {
                 names.commonName(),
                 validity,
                 new Authority(authority, authorityKey),
-                usage(SERVER_AUTHENTICATION),
+                SERVER,
                 alternativeNames(names));
     }
 
-    /** Creates the certificate of a node, which both accepts and opens connections. */
-    public X509Certificate peer(
-            PublicKey key, SubjectNames names, Validity validity, Authority authority)
-            throws GeneralSecurityException {
-        byte[] usage = usage(SERVER_AUTHENTICATION, CLIENT_AUTHENTICATION);
-        return leaf(key, names.commonName(), validity, authority, usage, alternativeNames(names));
-    }
-
-    /** Creates a client certificate. */
-    public X509Certificate client(
-            PublicKey key, String name, Validity validity, Authority authority)
-            throws GeneralSecurityException {
-        return leaf(key, name, validity, authority, usage(CLIENT_AUTHENTICATION));
-    }
-
-    private X509Certificate leaf(
+    /** Creates a certificate that cannot sign others, with some more extensions. */
+    X509Certificate leaf(
             PublicKey key, String name, Validity validity, Authority authority, byte[]... more)
             throws GeneralSecurityException {
         byte digitalSignature = (byte) 0x80;
-        byte[] authorityId = Der.implicit(0, keyIdOf(authority.certificate()));
+        byte[] authorityId = Der.implicit(0, keyId(authority.certificate().getPublicKey()));
         List<byte[]> extensions = new ArrayList<>();
         extensions.add(critical(BASIC_CONSTRAINTS, Der.sequence()));
         extensions.add(critical(KEY_USAGE, Der.bitString(7, new byte[] {digitalSignature})));
@@ -127,21 +118,12 @@ public final class CertificateIssuer {
         return signed(issuer, name(name), key, validity, encoded, authority.key());
     }
 
-    /** Returns the identifier that an authority states for its key; other tools use SHA-1. */
-    private static byte[] keyIdOf(X509Certificate authority) {
-        byte[] stated = authority.getExtensionValue(SUBJECT_KEY_IDENTIFIER);
-        int headerBytes = 4; // Of two nested octet strings.
-        return stated == null
-                ? keyId(authority.getPublicKey())
-                : Arrays.copyOfRange(stated, headerBytes, stated.length);
-    }
-
     private static byte[] usage(byte[]... purposes) {
         return extension(EXTENDED_KEY_USAGE, Der.sequence(purposes));
     }
 
     /** Returns the identifier of a key in certificates. */
-    public static byte[] keyId(PublicKey key) {
+    private static byte[] keyId(PublicKey key) {
         byte[] digest = Sha256.of(key.getEncoded());
         return Arrays.copyOf(digest, KEY_ID_BYTES);
     }

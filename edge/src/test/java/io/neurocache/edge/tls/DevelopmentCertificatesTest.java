@@ -1,7 +1,6 @@
 package io.neurocache.edge.tls;
 
 import static io.neurocache.edge.tls.CertificateFixtures.NOW;
-import static io.neurocache.edge.tls.CertificateFixtures.RANDOM;
 import static io.neurocache.edge.tls.CertificateFixtures.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,14 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.ClusterAuthority;
+import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.base.x509.PrivateKeys;
 import io.neurocache.base.x509.SubjectNames;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
@@ -32,13 +35,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class DevelopmentAuthorityTest {
+final class DevelopmentCertificatesTest {
     private static final SubjectNames NAMES = SubjectNames.ofHost("Edge-1.example\n");
+
+    private static final ClusterAuthority CLUSTER = TestCertificates.authority("one");
 
     @TempDir Path directory;
 
     private ServerCertificate ensureAt(Instant instant) throws IOException {
-        return DevelopmentAuthority.ensure(directory, at(instant), RANDOM, NAMES);
+        return certificates(directory, CLUSTER, instant).ofEdge(NAMES);
+    }
+
+    private static DevelopmentCertificates certificates(Path in, ClusterAuthority by, Instant now) {
+        return new DevelopmentCertificates(in, by, at(now));
     }
 
     private X509Certificate authority() throws IOException {
@@ -54,7 +63,7 @@ final class DevelopmentAuthorityTest {
         CertPathValidator.getInstance("PKIX")
                 .validate(
                         CertificateFactory.getInstance("X.509")
-                                .generateCertPath(certificate.chain()),
+                                .generateCertPath(List.of(certificate.leaf())),
                         parameters);
         assertTrue(PrivateKeys.matches(certificate.key(), certificate.leaf().getPublicKey()));
     }
@@ -78,14 +87,14 @@ final class DevelopmentAuthorityTest {
     }
 
     @Test
-    void theAuthorityOnlySignsLeavesAndIsValidForAYear() throws Exception {
+    void theAuthorityIsThatOfTheClusterAndOnlySignsLeaves() throws Exception {
         ensureAt(NOW);
         X509Certificate authority = authority();
 
         assertEquals(0, authority.getBasicConstraints());
         assertTrue(authority.getKeyUsage()[5], "keyCertSign");
         assertFalse(authority.getKeyUsage()[0], "digitalSignature");
-        assertEquals(Duration.ofDays(365), lifetime(authority));
+        assertEquals(CLUSTER.hash(), ClusterAuthority.hashOf(authority));
     }
 
     @Test
@@ -100,7 +109,7 @@ final class DevelopmentAuthorityTest {
     void onlyTheOwnerCanReadTheKeys() throws Exception {
         ensureAt(NOW);
 
-        for (String name : List.of("key.pem", "ca-key.pem")) {
+        for (String name : List.of("key.pem", "checked")) {
             assertEquals(
                     PosixFilePermissions.fromString("rw-------"),
                     Files.getPosixFilePermissions(directory.resolve(name)));
@@ -111,7 +120,7 @@ final class DevelopmentAuthorityTest {
     @Test
     void onlyTheOwnerCanUseTheDirectory() throws Exception {
         Path made = directory.resolve("tls");
-        DevelopmentAuthority.ensure(made, at(NOW), RANDOM);
+        certificates(made, CLUSTER, NOW).ofEdge();
 
         assertEquals(
                 "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(made)));
@@ -121,7 +130,7 @@ final class DevelopmentAuthorityTest {
     void keepsACertificateWithThreeDaysLeft() throws Exception {
         ServerCertificate first = ensureAt(NOW);
         Instant justBefore =
-                first.expiresAt().minus(DevelopmentAuthority.RENEWAL_MARGIN).minusSeconds(1);
+                first.expiresAt().minus(DevelopmentCertificates.RENEWAL_MARGIN).minusSeconds(1);
 
         assertEquals(first.leaf(), ensureAt(justBefore).leaf());
     }
@@ -130,7 +139,7 @@ final class DevelopmentAuthorityTest {
     void renewsACertificateWithTheSameKeyAndAuthority() throws Exception {
         ServerCertificate first = ensureAt(NOW);
         X509Certificate authority = authority();
-        Instant near = first.expiresAt().minus(DevelopmentAuthority.RENEWAL_MARGIN);
+        Instant near = first.expiresAt().minus(DevelopmentCertificates.RENEWAL_MARGIN);
         ServerCertificate renewed = ensureAt(near);
 
         assertTrue(renewed.expiresAt().isAfter(first.expiresAt()));
@@ -139,14 +148,39 @@ final class DevelopmentAuthorityTest {
     }
 
     @Test
-    void replacesAnAuthorityBeforeItsLeavesWouldOutliveIt() throws Exception {
-        ensureAt(NOW);
-        X509Certificate first = authority();
-        ServerCertificate later = ensureAt(NOW.plus(Duration.ofDays(352)));
+    void followsARotationWithTheSameKey() throws Exception {
+        ServerCertificate first = ensureAt(NOW);
+        ClusterAuthority next = TestCertificates.authority("two");
+        ClusterAuthority both = TestCertificates.authority("two", "one");
 
-        assertNotEquals(first, authority());
-        assertTrue(Certificates.isSignedBy(later.leaf(), authority()));
-        assertTrue(later.expiresAt().isBefore(authority().getNotAfter().toInstant()));
+        ServerCertificate during = certificates(directory, both, NOW).ofEdge(NAMES);
+        check(during, CLUSTER);
+        check(during, next);
+        assertEquals(during, certificates(directory, both, NOW).ofEdge(NAMES));
+
+        ServerCertificate after = certificates(directory, next, NOW).ofEdge(NAMES);
+        check(after, next);
+        assertThrows(CertificateException.class, () -> check(after, CLUSTER));
+        assertTrue(Certificates.isSignedBy(after.leaf(), authority()));
+        assertEquals(first.fingerprint(), after.fingerprint());
+    }
+
+    private static void check(ServerCertificate edge, ClusterAuthority known)
+            throws CertificateException {
+        ClusterTrust.ofEdge(List.of(known.hash()), at(NOW))
+                .checkServerTrusted(edge.chain().toArray(X509Certificate[]::new), "EC");
+    }
+
+    @Test
+    void aCertificateForASiteLeavesTheOthersAlone() throws Exception {
+        ServerCertificate edge = ensureAt(NOW);
+        // As after a restart: the same authority with another signature.
+        ClusterAuthority again = TestCertificates.authority("one");
+        ServerCertificate site = certificates(directory, again, NOW).ofHost("*.example.com");
+
+        assertEquals(List.of("*.example.com"), site.hosts());
+        assertTrue(Certificates.isSignedBy(site.leaf(), authority()));
+        assertEquals(edge, certificates(directory, again, NOW).ofEdge(NAMES));
     }
 
     @Test
@@ -161,14 +195,14 @@ final class DevelopmentAuthorityTest {
     void replacesTheCertificateIfTheHostNameChanged() throws Exception {
         ServerCertificate first = ensureAt(NOW);
         SubjectNames renamed = SubjectNames.ofHost("edge-2");
-        ServerCertificate second = DevelopmentAuthority.ensure(directory, at(NOW), RANDOM, renamed);
+        ServerCertificate second = certificates(directory, CLUSTER, NOW).ofEdge(renamed);
 
         assertNotEquals(first.leaf(), second.leaf());
         assertTrue(renamed.areThoseOf(second.leaf()));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ca.pem", "ca-key.pem", "cert.pem", "key.pem"})
+    @ValueSource(strings = {"ca.pem", "checked", "cert.pem", "key.pem"})
     void replacesMissingAndBrokenFiles(String name) throws Exception {
         ensureAt(NOW);
         Files.delete(directory.resolve(name));
@@ -195,8 +229,7 @@ final class DevelopmentAuthorityTest {
     void throwsIfTheDirectoryIsNotWritable() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
 
-        assertThrows(
-                IOException.class, () -> DevelopmentAuthority.ensure(file, at(NOW), RANDOM, NAMES));
+        assertThrows(IOException.class, () -> certificates(file, CLUSTER, NOW).ofEdge());
     }
 
     @Test

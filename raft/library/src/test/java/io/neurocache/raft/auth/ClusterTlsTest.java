@@ -1,0 +1,148 @@
+package io.neurocache.raft.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.base.x509.ClusterTrust;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+
+/** Handshakes in memory between sides that have only a secret. */
+final class ClusterTlsTest {
+    private static final String OLD = "an-old-secret-of-thirty-two-or-more";
+    private static final String NEW = "another-secret-of-thirty-two-or-more";
+    private static final SharedSecret SECRET = SharedSecret.of(List.of(OLD));
+
+    private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+
+    /** One end of a connection, with what it has sent and why it has failed. */
+    private static final class Side {
+        final SSLEngine engine;
+        final ByteBuffer sent = ByteBuffer.allocate(1 << 16);
+        String failure = "";
+
+        Side(SSLEngine engine) {
+            this.engine = engine;
+        }
+
+        void step(Side other) {
+            ByteBuffer input = other.sent.flip();
+            try {
+                engine.unwrap(input, ByteBuffer.allocate(1 << 15));
+                for (Runnable task; (task = engine.getDelegatedTask()) != null; ) {
+                    task.run();
+                }
+                engine.wrap(ByteBuffer.allocate(0), sent);
+            } catch (SSLException e) {
+                failure = failure.isEmpty() ? ClusterTls.distrust(e).orElse(e.toString()) : failure;
+            }
+            input.compact();
+        }
+    }
+
+    private record Handshake(Side client, Side server) {
+        static Handshake of(SSLEngine clientEngine, SSLEngine serverEngine) {
+            Side client = new Side(clientEngine);
+            Side server = new Side(serverEngine);
+            for (int records = 0; records < 30; records++) {
+                client.step(server);
+                server.step(client);
+            }
+            return new Handshake(client, server);
+        }
+
+        static Handshake of(ClusterTls client, ClusterTls server) {
+            return of(client.clientEngine("any.example", 7000), server.serverEngine());
+        }
+
+        Handshake assertAuthenticated() {
+            assertEquals("", client.failure + server.failure);
+            assertTrue(ClusterTls.isAuthenticated(server.engine.getSession()));
+            return this;
+        }
+    }
+
+    private ClusterTls node(String... lines) {
+        return ClusterTls.ofNode(SharedSecret.of(List.of(lines)), () -> now);
+    }
+
+    @Test
+    void onlyANodeMayActAsAServer() {
+        ClusterTls operator = ClusterTls.ofOperator(SECRET, () -> now);
+        Handshake ofNode = Handshake.of(node(OLD), node(OLD)).assertAuthenticated();
+        Handshake ofOperator = Handshake.of(operator, node(OLD)).assertAuthenticated();
+
+        assertTrue(ClusterTls.isServer(ofNode.server.engine.getSession()));
+        assertFalse(ClusterTls.isServer(ofOperator.server.engine.getSession()));
+        assertTrue(
+                Handshake.of(node(OLD), operator).client.failure.contains("NeuroCache operator"));
+    }
+
+    @Test
+    void bothSidesNameAWrongSecret() {
+        Handshake handshake = Handshake.of(node(OLD), node(NEW));
+
+        assertEquals(ClusterTrust.OTHER_AUTHORITY, handshake.client.failure);
+        assertEquals(
+                ClusterTrust.OTHER_AUTHORITY + ", or a certificate has expired",
+                handshake.server.failure);
+    }
+
+    @Test
+    void oneSecretInCommonIsEnough() {
+        ClusterTls before = node(OLD);
+        ClusterTls swapped = node(NEW, OLD);
+        ClusterTls longest = node("a".repeat(32), "b".repeat(32), NEW, OLD);
+
+        for (ClusterTls other : List.of(node(OLD, NEW), swapped, longest)) {
+            Handshake.of(before, other).assertAuthenticated();
+            Handshake.of(other, before).assertAuthenticated();
+        }
+        Handshake.of(swapped, node(NEW)).assertAuthenticated();
+    }
+
+    @Test
+    void aNodeRenewsItsCertificate() throws SSLException {
+        ClusterTls server = node(OLD);
+        Object first = certificateOf(server);
+        now = now.plus(ClusterTls.RENEWAL_PERIOD);
+        assertEquals(first, certificateOf(server));
+
+        for (Duration step :
+                List.of(Duration.ofSeconds(1), Duration.ofDays(400), Duration.ofDays(-800))) {
+            now = now.plus(step);
+            assertNotEquals(first, certificateOf(server), step::toString);
+        }
+    }
+
+    private Object certificateOf(ClusterTls server) throws SSLException {
+        Handshake handshake = Handshake.of(node(OLD), server).assertAuthenticated();
+        return handshake.client.engine.getSession().getPeerCertificates()[0];
+    }
+
+    @Test
+    void anExpiredCertificateIsRejected() {
+        SSLEngine stale = node(OLD).clientEngine("any.example", 7000);
+        now = now.plus(Duration.ofDays(2));
+
+        assertTrue(Handshake.of(stale, node(OLD).serverEngine()).server.failure.contains("clocks"));
+    }
+
+    @Test
+    void clocksMayDifferByADay() {
+        ClusterTls slow = node(OLD);
+        now = now.plus(ClusterTls.RENEWAL_PERIOD);
+        Instant ahead = now.plus(ClusterTls.MAX_CLOCK_SKEW);
+
+        Handshake.of(slow, ClusterTls.ofNode(SECRET, () -> ahead)).assertAuthenticated();
+        ClusterTls tooFast = ClusterTls.ofNode(SECRET, () -> ahead.plusSeconds(1));
+        assertTrue(Handshake.of(slow, tooFast).client.failure.contains("check the clocks"));
+    }
+}
