@@ -208,7 +208,7 @@ export interface MemberLine {
      * Id of the event in the journal of the reporting node, if another node serves it.
      */
     src?: number;
-    op: "add" | "promote" | "remove";
+    op: "add" | "promote" | "demote" | "remove";
     id: number;
     addr: string;
 }

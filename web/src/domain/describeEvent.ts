@@ -109,6 +109,7 @@ function member(event: EventOf<"member">): string {
     const name = nodeName(event.id);
     if (event.op === "add") return `${name} joined as a learner at ${event.addr}`;
     if (event.op === "promote") return `${name} was promoted to voter`;
+    if (event.op === "demote") return `${name} became a learner`;
     return `${name} left the cluster`;
 }
 

@@ -88,5 +88,6 @@ function purgeNote({ index }: EventOf<"purge">, events: readonly WireEvent[]): s
 
 function memberText({ op, id }: EventOf<"member">): string {
     if (op === "add") return `${nodeName(id)} joined`;
+    if (op === "demote") return `${nodeName(id)} became a learner`;
     return op === "promote" ? `${nodeName(id)} became a voter` : `${nodeName(id)} left the cluster`;
 }

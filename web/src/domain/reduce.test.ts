@@ -77,6 +77,8 @@ test("members are added, promoted and removed", () => {
     expect(added.nodes.map((node) => [node.id, node.kind]).at(-1)).toEqual([4, "learner"]);
     const promoted = foldAll([event("member", { op: "promote", id: 4, addr: "a:1" })], added);
     expect(promoted.nodes.at(-1)?.kind).toBe("voter");
+    const demoted = foldAll([event("member", { op: "demote", id: 4, addr: "a:1" })], promoted);
+    expect(demoted.nodes.at(-1)?.kind).toBe("learner");
     const removed = foldAll([event("member", { op: "remove", id: 4, addr: "a:1" })], promoted);
     expect(removed.nodes).toHaveLength(3);
 });

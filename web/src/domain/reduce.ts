@@ -178,6 +178,7 @@ function updateLink(state: ClusterState, event: EventOf<"append">): ClusterState
 function changeMember(state: ClusterState, event: EventOf<"member">): ClusterState {
     switch (event.op) {
         case "add":
+        case "demote":
             return withNode(state, event.id, { raft: event.addr, kind: "learner" });
         case "promote":
             return withNode(state, event.id, { raft: event.addr, kind: "voter" });

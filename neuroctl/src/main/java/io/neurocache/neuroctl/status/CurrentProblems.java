@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class CurrentProblems {
     /** The problems that describe the Raft state of the reporting node without naming it. */
     private static final Set<String> OWN =
-            Set.of("no-leader", "lease-lost", "lost-disk", "repairing", "only-member");
+            Set.of("no-leader", "lease-lost", "lost-disk", "removed", "repairing", "only-member");
 
     private CurrentProblems() {}
 
@@ -44,6 +44,7 @@ final class CurrentProblems {
         }
         return switch (kind(problem)) {
             case "lost-disk" -> reporter.hasRole(NodeStatus.LOST_DISK);
+            case "removed" -> reporter.hasRole(NodeStatus.REMOVED);
             case "repairing" -> reporter.hasRole(NodeStatus.REPAIRING);
             case "only-member" ->
                     health.nodes().stream()

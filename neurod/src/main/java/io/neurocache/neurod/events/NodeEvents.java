@@ -136,6 +136,11 @@ public final class NodeEvents implements AutoCloseable {
         }
 
         @Override
+        public void votersChosen(String text) {
+            raft.votersChosen(text);
+        }
+
+        @Override
         public void receivedSideChannel(int from, ByteString body) {
             peerEventSync.received(from, body);
         }

@@ -132,6 +132,9 @@ final class RaftEvents {
                 } else if (before.kind() == Reply.MemberKind.LEARNER
                         && member.kind() == Reply.MemberKind.VOTER) {
                     member("promote", id, member.raft());
+                } else if (before.kind() != Reply.MemberKind.LEARNER
+                        && member.kind() == Reply.MemberKind.LEARNER) {
+                    member("demote", id, member.raft());
                 }
             });
             members.forEach((id, member) -> {
@@ -141,6 +144,11 @@ final class RaftEvents {
             });
         }
         members = known;
+    }
+
+    /** Publishes why the autopilot has changed the voters. */
+    void votersChosen(String text) {
+        publisher.accept(new EventBody.Annotation(text));
     }
 
     private void member(String op, int id, String address) {
@@ -165,7 +173,7 @@ final class RaftEvents {
     private static String role(NodeStatus now) {
         return switch (now.role()) {
             case "preCandidate" -> "candidate";
-            case NodeStatus.REPAIRING, NodeStatus.LOST_DISK -> "follower";
+            case NodeStatus.REPAIRING, NodeStatus.LOST_DISK, NodeStatus.REMOVED -> "follower";
             default -> now.role();
         };
     }

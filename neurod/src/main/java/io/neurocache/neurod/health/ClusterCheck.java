@@ -68,6 +68,12 @@ public final class ClusterCheck {
                                             .formatted(status.node())
                                     + ". If a majority lost its data, start a new cluster: neuroctl"
                                     + " snapshot restore --help"));
+        } else if (status.role().equals(NodeStatus.REMOVED)) {
+            findings.add(
+                    Kind.REMOVED.of(
+                            "This node was removed from the cluster.",
+                            "Stop it. If it was only away for too long, it joins again by"
+                                    + " itself."));
         } else if (status.leader() == HardState.NONE && status.last() == 0) {
             findings.add(
                     Kind.NO_LEADER.of(
@@ -79,8 +85,7 @@ public final class ClusterCheck {
                     Kind.NO_LEADER.of(
                             "No leader yet. Pages are served; purges fail.",
                             "Start enough nodes for a majority. If their data is lost, start a new"
-                                    + " cluster: neuroctl snapshot restore --help. If this node was"
-                                    + " removed, stop it."));
+                                    + " cluster: neuroctl snapshot restore --help"));
         } else if (cluster.lostForNanos() > 0) {
             findings.add(
                     Kind.LEASE_LOST.of(
@@ -93,7 +98,8 @@ public final class ClusterCheck {
     private void checkOthers(
             List<Finding> findings, NodeStatus status, Absent absent, long nowNanos) {
         Set<Integer> lagging = new TreeSet<>(replicaLag.lagging(status, nowNanos));
-        boolean isRejected = status.role().equals(NodeStatus.LOST_DISK);
+        boolean isRejected =
+                Set.of(NodeStatus.LOST_DISK, NodeStatus.REMOVED).contains(status.role());
         boolean mayRemove = status.leader() != HardState.NONE;
         for (int id : isRejected ? List.<Integer>of() : absent.unreachable()) {
             lagging.remove(id);

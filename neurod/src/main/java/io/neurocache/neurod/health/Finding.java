@@ -21,6 +21,7 @@ record Finding(
         REPLICA_LAGGING(Severity.ERROR, 1),
         LEASE_LOST(Severity.WARNING, 5),
         LOST_DISK(Severity.ERROR, 1),
+        REMOVED(Severity.ERROR, 1),
         REPAIRING(Severity.WARNING, 1),
         ONLY_MEMBER(Severity.ERROR, 0),
         DISK_FULL(Severity.ERROR, 1),

@@ -190,6 +190,19 @@ class RaftEventsTest {
     }
 
     @Test
+    void aVoterThatBecomesALearnerIsPublishedWithTheReason() {
+        events.members(List.of(member(2, Reply.MemberKind.VOTER)), false);
+        events.members(List.of(member(2, Reply.MemberKind.LEAVING)), true);
+        events.votersChosen("why");
+        events.members(List.of(member(2, Reply.MemberKind.LEARNER)), true);
+        assertEquals(
+                List.of(
+                        "annotation \"text\":\"why\"",
+                        "member \"op\":\"demote\",\"id\":2,\"addr\":\"h2:7000\""),
+                recorder.drainText());
+    }
+
+    @Test
     void aFollowerOnlyTracksMembershipChanges() {
         List<Reply.Member> two =
                 List.of(member(1, Reply.MemberKind.VOTER), member(2, Reply.MemberKind.VOTER));

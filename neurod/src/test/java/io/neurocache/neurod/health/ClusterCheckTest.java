@@ -47,6 +47,13 @@ class ClusterCheckTest {
     }
 
     @Test
+    void aRemovedNodeSaysSoAndBlamesNoOther() {
+        assertEquals(
+                List.of("removed"),
+                findings(NodeStatus.REMOVED, 0, 9, List.of(1)).stream().map(Finding::id).toList());
+    }
+
+    @Test
     void damagedDataIsNotReplacedWithoutALeader() {
         String message = findings(NodeStatus.REPAIRING, 0, 9, List.of()).getFirst().message();
         assertTrue(message.contains("needs a leader"), message);

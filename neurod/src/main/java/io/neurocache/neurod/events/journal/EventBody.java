@@ -54,7 +54,7 @@ public sealed interface EventBody {
     @JsonTypeName("snap")
     record SnapshotTransfer(int from, int to, long bytes, String phase) implements EventBody {}
 
-    /** A member was added, promoted or removed. */
+    /** A member was added, promoted, demoted or removed. */
     @JsonTypeName("member")
     record Member(String op, int id, String addr) implements EventBody {}
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param node the server's id
  * @param version the program version
  * @param uptimeSeconds the time since its start
- * @param role "leader", "follower", "candidate", "preCandidate", "learner", {@link #REPAIRING} or
- *     {@link #LOST_DISK}
+ * @param role "leader", "follower", "candidate", "preCandidate", "learner", {@link #REPAIRING},
+ *     {@link #LOST_DISK} or {@link #REMOVED}
  * @param leader the known leader, or {@link io.neurocache.raft.HardState#NONE}
  * @param snapshot the last index in its snapshot
  * @param clusterId the ID of the cluster whose data it has; 0 if it has none yet
@@ -42,6 +42,9 @@ public record NodeStatus(
 
     /** The role of a server that the others reject, because it came back without its data. */
     public static final String LOST_DISK = "lostDisk";
+
+    /** The role of a server that has learned from the leader that it is no member. */
+    public static final String REMOVED = "removed";
 
     /** The round-trip time is unknown. */
     public static final long UNKNOWN = -1;

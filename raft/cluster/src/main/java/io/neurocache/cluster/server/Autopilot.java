@@ -58,7 +58,7 @@ record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Du
      */
     record Peer(State state, Duration duration, long roundTripNanos) {}
 
-    /** A change of the members, and a sentence about it for operators. */
+    /** A change of the members, and a sentence of less than 180 characters for operators. */
     record Decision(Configuration target, String text) {}
 
     /** Returns the next change, if one is due and has a majority before and after. */
@@ -177,7 +177,7 @@ record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Du
 
     private String whyLost(int id) {
         return successor(id)
-                .map(other -> "n%d has replaced n%d at %s".formatted(other, id, address(id)))
+                .map(other -> "n%d has the address of n%d".formatted(other, id))
                 .orElse("n%d has been away for %d s".formatted(id, maxAbsence.toSeconds()));
     }
 

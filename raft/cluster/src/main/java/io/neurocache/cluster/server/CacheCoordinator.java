@@ -159,6 +159,11 @@ final class CacheCoordinator {
         }
     }
 
+    /** See {@link LeaseRenewer#isKnownRemoved}. */
+    boolean isRemoved() {
+        return leaseRenewer != null && leaseRenewer.isKnownRemoved();
+    }
+
     /** Returns the lease of a server that has left the cluster. The callback runs exactly once. */
     void left(Consumer<Reply> callback, long nowNanos) {
         whenLeft = whenLeft == null ? callback : whenLeft.andThen(callback);

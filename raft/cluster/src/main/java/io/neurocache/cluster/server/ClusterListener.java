@@ -21,6 +21,9 @@ public interface ClusterListener {
     /** Called with the members at startup and after each change. */
     default void membersChanged(List<Reply.Member> members) {}
 
+    /** This server, as the leader, has chosen other voters, for the reason in the text. */
+    default void votersChosen(String text) {}
+
     /**
      * Another server has sent a message that is unrelated to consensus.
      *

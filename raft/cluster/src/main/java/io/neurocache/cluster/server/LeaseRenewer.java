@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the lease of this server's edge (docs/internals/decisions/0009). Each process registers as
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * and saved <em>before</em> a request says so.
  */
 final class LeaseRenewer {
+    private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
+
     private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
     private static final int MIN_RENEWALS_PER_LEASE = 4;
     private static final long REGISTER_TIMEOUT_NANOS = 3_000_000_000L;
@@ -68,7 +72,7 @@ final class LeaseRenewer {
     /** Runs when the lease has been returned; null unless the node stops. */
     private @Nullable Runnable whenReturned;
 
-    /** Whether that was said since the last contact with a leader. */
+    /** Whether it has said so since the last lease. */
     private boolean isKnownRemoved;
 
     private long leaderSeenNanos;
@@ -158,7 +162,6 @@ final class LeaseRenewer {
         boolean hasLeader = node.leader() != HardState.NONE;
         if (hasLeader) {
             leaderSeenNanos = nowNanos;
-            isKnownRemoved = false;
         }
         if (whenReturned != null || isRemoved) {
             register(kv, 0, 0, nowNanos);
@@ -171,6 +174,11 @@ final class LeaseRenewer {
             }
             renew(kv, nowNanos);
         }
+    }
+
+    /** Returns whether the leader has said since the last lease that this node is no member. */
+    boolean isKnownRemoved() {
+        return isKnownRemoved;
     }
 
     private boolean mayBeRemoved(long nowNanos) {
@@ -287,6 +295,7 @@ final class LeaseRenewer {
 
     private void renewed(Reply reply, long applied, long askedNanos) {
         if (reply instanceof Reply.Leased(long index)) {
+            isKnownRemoved = false;
             cache.removed(false);
             found.removeIf(purge -> purge <= applied);
             if (waiting.size() == MAX_WAITING) {
@@ -295,6 +304,9 @@ final class LeaseRenewer {
             waiting.addLast(new Lease(askedNanos, askedNanos + leaseNanos, ownStaleNanos, index));
         } else if (has(reply, ErrorCode.UNAUTHORIZED)) {
             isRemoved = true;
+            if (!isKnownRemoved) {
+                log.warn("n{} was removed from the cluster", node.id());
+            }
             isKnownRemoved = true;
             cache.removed(true);
             isDue = true;

@@ -37,16 +37,19 @@ final class Membership {
     private final Driver driver;
     private final RaftNode node;
     private final ReplicatedState state;
+    private final ClusterListener listener;
     private final Duration maxAbsence;
     private Map<Integer, Observation> observations = Map.of();
     private long observedNanos;
 
     private record Observation(Autopilot.State state, long sinceNanos) {}
 
-    Membership(Driver driver, ReplicatedState state, Duration maxAbsence) {
+    Membership(
+            Driver driver, ReplicatedState state, ClusterListener listener, Duration maxAbsence) {
         this.driver = driver;
         this.node = driver.node();
         this.state = state;
+        this.listener = listener;
         this.maxAbsence = maxAbsence;
     }
 
@@ -242,7 +245,11 @@ final class Membership {
         OwnChange change = new OwnChange(nowNanos + CHANGE_TIMEOUT_NANOS);
         MemberChanges changes = driver.changes(change);
         if (changes != null && changes.change(decision.target(), change)) {
-            log.info("autopilot: {}", decision.text());
+            String text = "autopilot: " + decision.text();
+            log.info("{}", text);
+            if (node.configuration().isJoint()) {
+                listener.votersChosen(text);
+            }
             // A dropped member may join again before the next observation.
             observations.keySet().retainAll(decision.target().all());
         }

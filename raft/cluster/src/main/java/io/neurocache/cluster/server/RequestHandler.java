@@ -75,8 +75,8 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         this.timeoutNanos = config.requestTimeout().toNanos();
         this.maxRequests = config.maxRequests();
         this.metrics = new RequestMetrics();
-        this.status = new Status(config, driver, state);
-        this.membership = new Membership(driver, state, config.maxAbsence());
+
+        this.membership = new Membership(driver, state, listener, config.maxAbsence());
         this.caches =
                 new CacheCoordinator(
                         config.lease(),
@@ -85,6 +85,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                         leaseStore,
                         new LeaderTransport(),
                         driver.nanoTime());
+        this.status = new Status(config, driver, state, caches);
         state.setListener(this);
         if (cache != null) {
             cache.opened(driver.directoryId(), driver.node().lastIndex());

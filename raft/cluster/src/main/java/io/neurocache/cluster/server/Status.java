@@ -5,6 +5,7 @@ import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Follower;
+import io.neurocache.raft.HardState;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.RaftNode;
@@ -29,16 +30,22 @@ final class Status {
     private final Driver driver;
     private final RaftNode node;
     private final ReplicatedState state;
+    private final CacheCoordinator caches;
     private final long startNanos;
     private volatile NodeStatus latest;
     private volatile Map<Integer, String> rejections = Map.of();
 
-    Status(ClusterServerConfig config, Driver driver, ReplicatedState state) {
+    Status(
+            ClusterServerConfig config,
+            Driver driver,
+            ReplicatedState state,
+            CacheCoordinator caches) {
         this.id = config.id();
         this.version = config.version();
         this.driver = driver;
         this.node = driver.node();
         this.state = state;
+        this.caches = caches;
         this.startNanos = driver.nanoTime();
         this.latest = now();
     }
@@ -114,6 +121,9 @@ final class Status {
     private String role() {
         if (driver.isDiskLost()) {
             return NodeStatus.LOST_DISK;
+        }
+        if (caches.isRemoved() && node.leader() == HardState.NONE) {
+            return NodeStatus.REMOVED;
         }
         Configuration members = node.configuration();
         return switch (node.role()) {

@@ -117,7 +117,7 @@ class AutopilotTest {
         place(4, "a");
         place(5, "cache-3");
         assertEquals(
-                "the voters are now n1, n2, n5, because n5 has replaced n3 at cache-3:7000",
+                "the voters are now n1, n2, n5, because n5 has the address of n3",
                 assertDecides("voters n1, n2, n5; learners n4").text());
     }
 

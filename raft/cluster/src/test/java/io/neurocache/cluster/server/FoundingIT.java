@@ -48,19 +48,27 @@ class FoundingIT {
     }
 
     @Test
-    void logDecidesWhenTheSettingsNameMoreMembers() throws IOException {
-        try (Servers servers = new Servers(directory, 1)) {
-            configure(servers, "test", 1);
+    void oneNodeGrowsToThreeThatItsSettingsAlreadyName() throws IOException {
+        try (Servers servers = new Servers(directory, 3)) {
+            servers.configure(
+                    config -> Configs.withMembers(config, config.server().members().subList(0, 1)));
             servers.start(1);
-            try (Client client = new Client(servers.running(1).address().getPort())) {
-                put(client, "1");
-            }
+            servers.put("before", "1");
             servers.stop(1);
-            configure(servers, "test", 1, 2, 3);
-            servers.start(1);
-            try (Client client = new Client(servers.running(1).address().getPort())) {
+            servers.configure(config -> config);
+            for (int id = 3; id >= 1; id--) {
+                servers.start(id);
+            }
+            try (Client client = servers.client(1)) {
                 put(client, "2");
                 assertEquals(1, members(client).size());
+                for (int id = 2; id <= 3; id++) {
+                    String address = "127.0.0.1:" + servers.running(id).address().getPort();
+                    Request add = new MemberRequest.AddMember(1, id, address, "", true);
+                    Servers.await(() -> ask(client, add) instanceof Reply.Done, servers::states);
+                    ClusterServer added = servers.running(id);
+                    Servers.await(() -> added.status().keys() == 2, servers::states);
+                }
             }
         }
     }

@@ -15,16 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of a cluster without an operator. The first host founds it, and the others join. In
- * addition to the {@link Troubles}, nodes stay away for long, lose their disks, and leave. Each
- * comes back, if need be as a new node at the same address. Single-threaded.
+ * addition to the {@link Troubles}, nodes stay away for long, have damaged or lost disks, and
+ * leave. Each comes back, if need be as a new node at the same address. Single-threaded.
  */
 final class JoiningNodes {
     private static final int STREAM = 16;
     private static final int JOIN_MILLIS = 400;
-    private static final int LEAVE_SECONDS = 6;
+    private static final int SETTLE_SECONDS = 6;
     private static final int CONVERGED_SECONDS = 60;
 
     private final ServerLife life;
@@ -41,6 +42,9 @@ final class JoiningNodes {
 
     /** The members that were asked to leave. */
     private final Set<Integer> leavers = new HashSet<>();
+
+    /** The host whose disk was damaged last. Until it is repaired, no member departs. */
+    private @Nullable SimHost damaged;
 
     private boolean isCalm;
 
@@ -146,11 +150,13 @@ final class JoiningNodes {
         boolean mayDepart =
                 members.contains(member)
                         && members.all().size() > 1
-                        && !members.contains(departing);
+                        && !members.contains(departing)
+                        && isRepaired();
         long nanos = random.between(absenceMillis, 3 * absenceMillis) * World.MILLI;
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> {
-                host.keepDown();
+                host.kill();
+                host.stayDown();
                 world.after(nanos, () -> bringBack(host));
             }
             case 1 -> partition(host, world.nowNanos() + nanos);
@@ -158,6 +164,14 @@ final class JoiningNodes {
                 if (mayDepart && (members.voters().size() > 1 || !members.isVoter(member))) {
                     departing = member;
                     startOver(host);
+                }
+            }
+            case 3 -> {
+                // A node whose intact entries make it the only voter refuses to start.
+                if (mayDepart && members.voters().size() > 1 && member != 1 && leavers.isEmpty()) {
+                    damaged = host;
+                    host.damageDisk();
+                    host.start();
                 }
             }
             default -> {
@@ -168,6 +182,11 @@ final class JoiningNodes {
                 }
             }
         }
+    }
+
+    private boolean isRepaired() {
+        SimulatedServer server = damaged == null ? null : damaged.server();
+        return damaged == null || (server != null && !server.node().isRepairing());
     }
 
     private void bringBack(SimHost host) {
@@ -212,8 +231,8 @@ final class JoiningNodes {
 
     /** Waits until all hosts are the members, with the right number of voters. */
     void awaitAll() {
-        // A request to leave may still be on its way.
-        life.runFor(leavers.isEmpty() ? 0 : LEAVE_SECONDS);
+        // A request to leave may still be on its way, or a restart may be planned.
+        life.runFor(SETTLE_SECONDS);
         awaitMembers(life.hosts());
     }
 

@@ -44,12 +44,6 @@ final class LeaseHolders implements Edges {
         isConfigured = configured;
     }
 
-    /** Returns whether the leader has said that the node of an edge is no member. */
-    boolean isRemoved(int id) {
-        Holder holder = holders.get(id);
-        return holder != null && holder.isRemoved;
-    }
-
     @Override
     public void stopClients() {
         isCalm = true;
@@ -88,7 +82,6 @@ final class LeaseHolders implements Edges {
         private final int id;
         private long appliedIndex;
         private Lease lease;
-        private boolean isRemoved;
         private long staleNanos = anyStaleNanos();
 
         Holder(int id) {
@@ -133,11 +126,6 @@ final class LeaseHolders implements Edges {
         @Override
         public boolean isConfigured(long index) {
             return isConfigured;
-        }
-
-        @Override
-        public void removed(boolean removed) {
-            isRemoved = removed;
         }
 
         @Override

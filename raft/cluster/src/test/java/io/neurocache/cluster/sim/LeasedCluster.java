@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.SimulatedServer;
@@ -165,7 +166,7 @@ final class LeasedCluster implements AutoCloseable {
     }
 
     boolean knowsItWasRemoved(int id) {
-        return edges.isRemoved(id);
+        return server(id).access().status().role().equals(NodeStatus.REMOVED);
     }
 
     Reply ask(int through, LongFunction<Request> request) {

@@ -287,7 +287,7 @@ public final class ServerLife implements AutoCloseable {
                         .append('/')
                         .append(node.lastIndex())
                         .append(' ')
-                        .append(node.configuration());
+                        .append(node.configuration().describe());
             }
         }
         return text.toString();

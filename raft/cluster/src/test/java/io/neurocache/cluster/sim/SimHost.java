@@ -69,7 +69,7 @@ public final class SimHost implements ClusterListener {
         this.rules = rules;
         this.directory = directory.resolve("n" + id);
         this.random = SimRandom.of(plan.seed(), STREAM + id);
-        this.disk = new SimDisk(world, random, plan.damagesDisk());
+        this.disk = new SimDisk(world, random, plan.damagesDisk() || plan.isJoining());
         this.damage = new DiskDamage(disk, random);
         this.clockStart = random.nextInt(1 << 30) * World.MICRO;
         this.skewPermille = random.between(-plan.skewPermille(), plan.skewPermille());
@@ -303,6 +303,11 @@ public final class SimHost implements ClusterListener {
     void keepDown() {
         kill();
         machine = new SimulatedServer.Machine();
+        stayDown();
+    }
+
+    /** Lets nothing start the server until {@link #release}. */
+    void stayDown() {
         isKeptDown = true;
     }
 
