@@ -89,7 +89,8 @@ final class AotTrainingRun {
             case ServerRequest.Status _ ->
                     new Reply.Status(
                             new NodeStatus(
-                                    1, "1", 1, "leader", 1, 1, 1, 1, 1, 0, 1, 1, 0, List.of()));
+                                    1, "1", 1, "leader", 1, 1, 1, 1, 1, 0, 1, 1, 0, List.of(), 1,
+                                    1));
             case ServerRequest.Members _ -> new Reply.Members(List.of());
             default -> new Reply.Done();
         };

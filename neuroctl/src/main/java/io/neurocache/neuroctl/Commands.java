@@ -46,6 +46,7 @@ import io.neurocache.neuroctl.predict.PredictDeactivateCommand;
 import io.neurocache.neuroctl.predict.PredictOffCommand;
 import io.neurocache.neuroctl.predict.PredictOnCommand;
 import io.neurocache.neuroctl.predict.PredictStatusCommand;
+import io.neurocache.neuroctl.status.ClusterFinalizeCommand;
 import io.neurocache.neuroctl.status.DoctorCommand;
 import io.neurocache.neuroctl.status.EventsCommand;
 import io.neurocache.neuroctl.status.LogsCommand;
@@ -109,6 +110,7 @@ final class Commands {
                                     ClusterAddCommand.class,
                                     ClusterDrainCommand.class,
                                     ClusterFenceCommand.class,
+                                    ClusterFinalizeCommand.class,
                                     ClusterPromoteCommand.class,
                                     ClusterRemoveCommand.class,
                                     ClusterTransferLeaderCommand.class,

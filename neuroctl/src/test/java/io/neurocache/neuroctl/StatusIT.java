@@ -47,7 +47,8 @@ class StatusIT {
 
     private FakeServer restored() throws IOException {
         NodeStatus status =
-                new NodeStatus(1, "1", 5, "leader", 99, 1, 4, 4, 4, 0, 2, 1, RESTORED, List.of());
+                new NodeStatus(
+                        1, "1", 5, "leader", 99, 1, 4, 4, 4, 0, 2, 1, RESTORED, List.of(), 1, 1);
         FakeServer server = server(status, restoredMembers);
         restoredMembers.add(voter(1, server.endpoint().toString()));
         return server;
@@ -56,7 +57,8 @@ class StatusIT {
     private static FakeServer withoutLeader(long clusterId, Reply.Member... members)
             throws IOException {
         return server(
-                new NodeStatus(2, "1", 5, "follower", 3, 0, 9, 9, 9, 0, 2, 1, clusterId, List.of()),
+                new NodeStatus(
+                        2, "1", 5, "follower", 3, 0, 9, 9, 9, 0, 2, 1, clusterId, List.of(), 1, 1),
                 List.of(members));
     }
 

@@ -6,9 +6,12 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.cluster.recovery.DataFormats;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
+import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.store.StorageException;
+import io.neurocache.slab.Slab;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,15 +34,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a node, locked by this process. It contains {@code VERSION} (the layout
+ * The data directory of a node, locked by this process. It contains {@code VERSION} (the cluster
  * version), {@code lock} (the owner's process id), {@code token}, {@code secret}, {@code values},
  * {@code slab/}, {@code raft/}, {@code tls/} and {@code events/}.
  *
  * <p>Confined to the daemon's main thread; any thread may use the paths.
  */
 public final class DataDirectory implements AutoCloseable {
-    /** The layout version that this build reads and writes. */
-    static final int VERSION = 1;
 
     private static final String VERSION_FILE = "VERSION";
     private static final String VERSION_PREFIX = "neurocache-data ";
@@ -47,6 +48,8 @@ public final class DataDirectory implements AutoCloseable {
     private static final int MAX_SMALL_FILE_BYTES = 256;
 
     private static final String RAFT = "raft";
+    private static final String OTHER_BUILD =
+            "nothing was changed; run the neurod that wrote it, and see docs/guides/upgrade.md";
 
     /**
      * What a directory without a version may contain: files that an interrupted first start or a
@@ -58,6 +61,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path path;
     private final FileChannel lockChannel;
+    private int version;
 
     private DataDirectory(Path path, FileChannel lockChannel) {
         this.path = path;
@@ -67,21 +71,23 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Opens and locks the directory. Creates it with mode 0700 if it does not exist.
      *
-     * @throws StartException if it belongs to another process, another layout version or another
-     *     program, or I/O fails
+     * @throws StartException if it belongs to another process or another program, has a format that
+     *     this build cannot read, or I/O fails. In the first three cases nothing is changed
      */
     public static DataDirectory open(Path path) throws StartException {
         try {
             create(path);
-            FileChannel lockChannel = lock(path);
+            DataDirectory data = new DataDirectory(path, lock(path));
             try {
-                checkVersion(path);
+                data.version = checkVersion(path);
+                data.checkFormats();
+                data.writeOwner();
                 repairModes(path);
             } catch (IOException | StartException e) {
-                lockChannel.close();
+                data.close();
                 throw e;
             }
-            return new DataDirectory(path, lockChannel);
+            return data;
         } catch (IOException e) {
             throw unusable(path, e);
         }
@@ -180,15 +186,18 @@ public final class DataDirectory implements AutoCloseable {
                         "the data directory " + path + " is in use by process " + owner,
                         "stop that process, or use a different --data-dir or --id");
             }
-            byte[] owner = (ProcessHandle.current().pid() + "\n").getBytes(US_ASCII);
-            // In this order, because a full disk might not grant the file a new block.
-            channel.write(ByteBuffer.wrap(owner), 0);
-            channel.truncate(owner.length);
             return channel;
         } catch (IOException | StartException e) {
             channel.close();
             throw e;
         }
+    }
+
+    private void writeOwner() throws IOException {
+        byte[] owner = (ProcessHandle.current().pid() + "\n").getBytes(US_ASCII);
+        // In this order, because a full disk might not grant the file a new block.
+        lockChannel.write(ByteBuffer.wrap(owner), 0);
+        lockChannel.truncate(owner.length);
     }
 
     private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
@@ -200,26 +209,52 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void checkVersion(Path path) throws IOException, StartException {
+    private static int checkVersion(Path path) throws IOException, StartException {
+        VersionRange supported = VersionRange.OF_BUILD;
         Path file = path.resolve(VERSION_FILE);
         if (!Files.exists(file)) {
             rejectForeignContent(path);
-            AtomicFiles.writePublic(file, (VERSION_PREFIX + VERSION + "\n").getBytes(US_ASCII));
-            return;
+            writeVersion(path, supported.min());
         }
         String found = readSmall(file).strip();
-        if (!found.equals(VERSION_PREFIX + VERSION)) {
-            String version =
-                    found.startsWith(VERSION_PREFIX)
-                            ? found.substring(VERSION_PREFIX.length())
-                            : "\"" + found + "\"";
+        String text =
+                found.startsWith(VERSION_PREFIX)
+                        ? found.substring(VERSION_PREFIX.length())
+                        : "\"" + found + "\"";
+        int version = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
+        if (version < supported.min() || version > supported.max()) {
             throw new StartException(
-                    String.format(
-                            "the data directory %s has layout version %s, but this neurod supports"
-                                    + " version %d (%s)",
-                            path, version, VERSION, file),
-                    "run the neurod version that created it, or choose another directory with"
-                            + " --data-dir");
+                    "the data directory %s has cluster version %s, but this neurod supports %s (%s)"
+                            .formatted(path, text, supported.describe(), file),
+                    OTHER_BUILD);
+        }
+        return version;
+    }
+
+    private static void writeVersion(Path path, int version) throws IOException {
+        AtomicFiles.writePublic(
+                path.resolve(VERSION_FILE), (VERSION_PREFIX + version + "\n").getBytes(US_ASCII));
+    }
+
+    /** Records the version of the cluster, so that a build without it does not start. */
+    void raiseVersion(int clusterVersion) throws IOException {
+        if (clusterVersion > version) {
+            writeVersion(path, clusterVersion);
+            version = clusterVersion;
+        }
+    }
+
+    /** Runs before any part opens its files, because each one writes to them. */
+    private void checkFormats() throws StartException {
+        try {
+            DataFormats.check(raft());
+        } catch (IOException e) {
+            throw unusableRaftData(e);
+        }
+        try {
+            Slab.checkFormat(slabFile());
+        } catch (IOException e) {
+            throw new StartException("cannot open the slab: " + reason(e), OTHER_BUILD, e);
         }
     }
 
@@ -296,6 +331,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Explains why the Raft directory cannot be opened. */
     static StartException unusableRaftData(IOException e) {
+        if (e instanceof StorageException storage
+                && storage.kind() == StorageException.Kind.OTHER_VERSION) {
+            return new StartException("cannot open the Raft data: " + reason(e), OTHER_BUILD, e);
+        }
         boolean isForeign =
                 e instanceof StorageException storage
                         && storage.kind() == StorageException.Kind.FOREIGN_FILE;

@@ -89,6 +89,7 @@ final class Node implements AutoCloseable {
     private final Path configured;
 
     private final Settings settings;
+    private final DataDirectory data;
     private final ClusterTokens tokens;
     private final Models models = new Models();
     private final EvictionManager eviction;
@@ -115,6 +116,7 @@ final class Node implements AutoCloseable {
             Consumer<String> onFailure)
             throws IOException, StartException {
         this.settings = settings;
+        this.data = data;
         configured = data.raft().resolve("configured");
         wasConfigured = Files.exists(configured);
         try (Closers open = new Closers()) {
@@ -155,6 +157,7 @@ final class Node implements AutoCloseable {
             CacheUpdates updates = new CacheUpdates(cluster, membership, edge, this::purged);
             startRaft(events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
+            open.add("cluster version", this::recordVersion);
             open.add("lease", this::returnLease);
 
             certificateManager = new CertificateManager(raft, data.tls(), Clock.systemUTC());
@@ -289,6 +292,14 @@ final class Node implements AutoCloseable {
         }
     }
 
+    private void recordVersion() {
+        try {
+            data.raiseVersion(raft.status().clusterVersion());
+        } catch (IOException e) {
+            LOG.warn("cannot record the cluster version: {}", DataDirectory.reason(e));
+        }
+    }
+
     /** Reads the tokens and the models of the cluster. Does not block. */
     void refreshShared() {
         tokens.refresh();
@@ -398,6 +409,7 @@ final class Node implements AutoCloseable {
      */
     void checkpoint() {
         clusterConfig.repeatReport();
+        recordVersion();
         eviction.saveIfDue();
         warmFromPeers();
     }

@@ -80,7 +80,7 @@ final class DataDirectoryTest {
         assertEquals(
                 "the data directory "
                         + parent
-                        + " has layout version 2, but this neurod supports version 1 ("
+                        + " has cluster version 2, but this neurod supports version 1 ("
                         + parent.resolve("VERSION")
                         + ")",
                 openFailure(parent).getMessage());

@@ -43,12 +43,14 @@ class NodeIT {
                     "event journal",
                     "edge",
                     "raft",
+                    "cluster version",
                     "lease",
                     "certificate manager",
                     "models",
                     "prediction",
                     "metrics",
-                    "events");
+                    "events",
+                    "backups");
 
     private static final long DEADLINE_NANOS = 20_000_000_000L;
 
@@ -139,7 +141,7 @@ class NodeIT {
         DAMAGED_RAFT_DATA(2, "cannot open the Raft data: "),
         RAFT_PORT_IN_USE(2, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(7, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(8, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;

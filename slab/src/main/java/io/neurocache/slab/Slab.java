@@ -5,6 +5,10 @@ import io.neurocache.base.InvariantViolation;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -88,6 +92,21 @@ public final class Slab implements AutoCloseable {
      */
     public static Slab open(SlabConfig config, Reclaimer reclaimer) throws IOException {
         return open(config, reclaimer, MappedMemory::new);
+    }
+
+    /**
+     * Checks a file, if it exists, without changing it.
+     *
+     * @throws SlabException if it is a slab in another format
+     */
+    public static void checkFormat(Path file) throws IOException {
+        if (Files.isRegularFile(file) && Files.isReadable(file)) {
+            try (FileChannel channel = FileChannel.open(file)) {
+                ByteBuffer start = ByteBuffer.allocate(2 * Long.BYTES);
+                channel.read(start, 0);
+                Superblock.checkVersion(file, start.order(ByteOrder.LITTLE_ENDIAN));
+            }
+        }
     }
 
     /** Like {@link #open(SlabConfig, Reclaimer)}, with a memory that tests can observe. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /**
@@ -68,16 +69,7 @@ final class Superblock {
         if (bytes.getLong(0) != MAGIC) {
             throw new SlabException(file.path() + " is not a slab file; it was not changed");
         }
-        int version = bytes.getInt(8);
-        if (version != FORMAT_VERSION) {
-            throw new SlabException(
-                    file.path()
-                            + " has slab format version "
-                            + version
-                            + ", but only format "
-                            + FORMAT_VERSION
-                            + " is supported; delete the file to start with an empty cache");
-        }
+        checkVersion(file.path(), bytes);
         if (bytes.getInt(CRC_OFFSET) != Crc32c.of(bytes.slice(0, CRC_OFFSET))) {
             return new Reading.Unusable("the superblock has a wrong checksum");
         }
@@ -93,6 +85,19 @@ final class Superblock {
                     "the length or layout of the file does not match its superblock");
         }
         return new Reading.Valid(bytes.getLong(24), bytes.getLong(32));
+    }
+
+    /** Throws if these first bytes of a file are those of a slab in another format. */
+    static void checkVersion(Path path, ByteBuffer bytes) throws SlabException {
+        if (bytes.getLong(0) == MAGIC && bytes.getInt(8) != FORMAT_VERSION) {
+            throw new SlabException(
+                    path
+                            + " has slab format version "
+                            + bytes.getInt(8)
+                            + ", but only format "
+                            + FORMAT_VERSION
+                            + " is supported; delete the file to start with an empty cache");
+        }
     }
 
     /**

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -137,15 +137,28 @@ public final class DoctorCommand implements Action {
             Result severity = problem.isError() ? Result.FAIL : Result.WARN;
             add("cluster", "problem", severity, problem.message(), problem.hint());
         }
-        Set<String> versions = new TreeSet<>();
-        health.nodes()
-                .forEach(node -> node.status().map(NodeStatus::version).ifPresent(versions::add));
+        Map<String, String> builds = new TreeMap<>();
+        for (Health.Node node : health.nodes()) {
+            node.status()
+                    .ifPresent(status ->
+                            builds.merge(status.version(), node.name(), (a, b) -> a + " " + b));
+        }
         add(
                 "cluster",
                 "versions",
-                versions.size() < 2,
-                String.join(", ", versions),
+                builds.size() < 2,
+                builds.entrySet().stream()
+                        .map(each -> each.getKey() + " on " + each.getValue())
+                        .collect(Collectors.joining(", ")),
                 "upgrade the nodes with the older version");
+        int version = health.highest(NodeStatus::clusterVersion);
+        add(
+                "cluster",
+                "formats",
+                version == health.highest(NodeStatus::maxClusterVersion),
+                "cluster version " + version,
+                "it is raised a day after the last node's upgrade, or by neuroctl cluster"
+                    + " finalize");
     }
 
     // ---- One node.

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -65,7 +66,11 @@ record Health(List<Node> nodes, List<String> behind) {
                     Output.number("%.1f", edge.requestsSince(earlier)),
                     Output.number("%.1f%%", 100 * edge.usedRatio()),
                     s.uptimeSeconds() + "s",
-                    s.version());
+                    s.version(),
+                    s.clusterVersion()
+                            + (s.maxClusterVersion() > s.clusterVersion()
+                                    ? " (up to " + s.maxClusterVersion() + ")"
+                                    : ""));
         }
 
         /**
@@ -112,6 +117,8 @@ record Health(List<Node> nodes, List<String> behind) {
                     long sessions,
                     long uptimeS,
                     String version,
+                    int clusterVersion,
+                    int maxClusterVersion,
                     double hitRatio,
                     double requestsPerS,
                     double slabUsed) {}
@@ -133,6 +140,8 @@ record Health(List<Node> nodes, List<String> behind) {
                     s.sessions(),
                     s.uptimeSeconds(),
                     s.version(),
+                    s.clusterVersion(),
+                    s.maxClusterVersion(),
                     edge.hitRatio(),
                     edge.requestsSince(earlier),
                     edge.usedRatio());
@@ -268,6 +277,15 @@ record Health(List<Node> nodes, List<String> behind) {
 
     long reachable() {
         return nodes.stream().filter(node -> node.status().isPresent()).count();
+    }
+
+    /** Returns the highest of a version that the nodes report; 1 if none responds. */
+    int highest(ToIntFunction<NodeStatus> version) {
+        return nodes.stream()
+                .flatMap(node -> node.status().stream())
+                .mapToInt(version)
+                .max()
+                .orElse(1);
     }
 
     long commit() {

@@ -22,7 +22,7 @@ public final class StatusCommand implements Action {
     private static final List<String> HEADER =
             List.of(
                     "NODE", "ADDR", "ROLE", "TERM", "COMMIT", "APPLIED", "LAG", "HIT%", "RPS",
-                    "SLAB", "UPTIME", "VERSION");
+                    "SLAB", "UPTIME", "VERSION", "FORMATS");
 
     @Option(
             names = "--check",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the summary of the cluster's health. */
 public class HealthTest {
     public static NodeStatus status(int node, String role) {
-        return new NodeStatus(node, "1", 5, role, 7, 1, 9, 9, 9, 0, 2, 1, 0, List.of());
+        return new NodeStatus(node, "1", 5, role, 7, 1, 9, 9, 9, 0, 2, 1, 0, List.of(), 1, 1);
     }
 
     private static Health.Node up(int id, String role) {
@@ -86,9 +86,25 @@ public class HealthTest {
         assertFalse(DOWN.isBehind(leader));
         for (NodeStatus behind :
                 List.of(
-                        new NodeStatus(2, "1", 5, "follower", 7, 0, 9, 9, 9, 0, 2, 1, 0, List.of()),
                         new NodeStatus(
-                                2, "1", 5, "follower", 7, 1, 8, 8, 9, 0, 2, 1, 0, List.of()))) {
+                                2, "1", 5, "follower", 7, 0, 9, 9, 9, 0, 2, 1, 0, List.of(), 1, 1),
+                        new NodeStatus(
+                                2,
+                                "1",
+                                5,
+                                "follower",
+                                7,
+                                1,
+                                8,
+                                8,
+                                9,
+                                0,
+                                2,
+                                1,
+                                0,
+                                List.of(),
+                                1,
+                                1))) {
             assertTrue(
                     new Health.Node("n2", "h:2", true, Optional.of(behind), EdgeMetrics.NONE, "")
                             .isBehind(leader));
@@ -120,7 +136,7 @@ public class HealthTest {
         assertEquals(
                 List.of(
                         "n1", "h:1", "leader", "7", "9", "9", "0", "80.0%", "7.5", "25.0%", "5s",
-                        "1"),
+                        "1", "1"),
                 node.row(9, EdgeMetrics.NONE));
         EdgeMetrics earlier = new EdgeMetrics(60, 8, 1, 0.5, 0.1, List.of());
         assertEquals(20.0, edge.requestsSince(earlier));
@@ -129,7 +145,7 @@ public class HealthTest {
     /** Creates a node that reports errors whose messages are their ids. */
     private static Health.Node reporting(int id, String role, int leader, String... problems) {
         NodeStatus status =
-                new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, 0, List.of());
+                new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, 0, List.of(), 1, 1);
         List<EdgeMetrics.Problem> errors =
                 Stream.of(problems)
                         .map(each -> new EdgeMetrics.Problem(each, "error", each, ""))
@@ -173,7 +189,7 @@ public class HealthTest {
     /** Creates the leader of a restored cluster, which has a higher term and no other members. */
     private static Health.Node restored(int id) {
         NodeStatus status =
-                new NodeStatus(id, "1", 5, "leader", 99, id, 4, 4, 4, 0, 2, 1, 0, List.of());
+                new NodeStatus(id, "1", 5, "leader", 99, id, 4, 4, 4, 0, 2, 1, 0, List.of(), 1, 1);
         EdgeMetrics edge = reporting(id, "leader", id, "only-member").edge();
         return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");
     }

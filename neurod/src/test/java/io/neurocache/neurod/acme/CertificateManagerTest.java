@@ -87,7 +87,7 @@ final class CertificateManagerTest {
 
         @Override
         public NodeStatus status() {
-            return new NodeStatus(1, "v", 1, role, 1, 1, 0, 0, 0, 0, 0, 0, 0, List.of());
+            return new NodeStatus(1, "v", 1, role, 1, 1, 0, 0, 0, 0, 0, 0, 0, List.of(), 1, 1);
         }
     }
 

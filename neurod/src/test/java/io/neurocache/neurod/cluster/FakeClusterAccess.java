@@ -48,7 +48,7 @@ public class FakeClusterAccess implements ClusterAccess {
 
     @Override
     public NodeStatus status() {
-        return new NodeStatus(1, "v", 1, "follower", 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
+        return new NodeStatus(1, "v", 1, "follower", 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), 1, 1);
     }
 
     @Override

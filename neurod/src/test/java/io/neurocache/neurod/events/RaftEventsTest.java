@@ -24,7 +24,7 @@ class RaftEventsTest {
 
     private static NodeStatus status(String role, long commit, NodeStatus.Peer... peers) {
         return new NodeStatus(
-                1, "v", 1, role, 7, 1, commit, commit, commit, 0, 0, 0, 0, List.of(peers));
+                1, "v", 1, role, 7, 1, commit, commit, commit, 0, 0, 0, 0, List.of(peers), 1, 1);
     }
 
     private static Message append(int to, int entries) {

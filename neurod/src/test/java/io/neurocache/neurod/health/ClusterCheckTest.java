@@ -18,7 +18,8 @@ class ClusterCheckTest {
 
     private static List<Finding> findings(String role, int leader, long last, List<Integer> down) {
         NodeStatus status =
-                new NodeStatus(2, "1", 5, role, 7, leader, last, last, last, 0, 2, 1, 0, List.of());
+                new NodeStatus(
+                        2, "1", 5, role, 7, leader, last, last, last, 0, 2, 1, 0, List.of(), 1, 1);
         return findings(status, true, down);
     }
 
@@ -43,7 +44,7 @@ class ClusterCheckTest {
     }
 
     private static NodeStatus leaderOf(NodeStatus.Peer... peers) {
-        return new NodeStatus(2, "1", 5, "leader", 7, 2, 9, 9, 9, 0, 2, 1, 0, List.of(peers));
+        return new NodeStatus(2, "1", 5, "leader", 7, 2, 9, 9, 9, 0, 2, 1, 0, List.of(peers), 1, 1);
     }
 
     @Test

@@ -28,7 +28,9 @@ class ReplicaLagTest {
                         0,
                         0,
                         0,
-                        List.of(peer));
+                        List.of(peer),
+                        1,
+                        1);
         return lag.lagging(status, seconds * SECOND);
     }
 

@@ -132,7 +132,7 @@ class StartFailuresIT {
     void rejectsADataDirectoryOfAnotherVersion() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
         Files.writeString(data.resolve("VERSION"), "neurocache-data 99\n");
-        expect(1, List.of("the data directory " + data + " has layout version 99"), options(data));
+        expect(1, List.of("the data directory " + data + " has cluster version 99"), options(data));
     }
 
     @Test

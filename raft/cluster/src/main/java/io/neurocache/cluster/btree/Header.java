@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 record Header(
         long mark, int root, long count, int pageCount, int firstFree, int freeCount, long epoch) {
+    private static final int FORMAT_VERSION = 3;
+
     /** "NeuTree" and the version of the format. */
-    private static final long MAGIC = 0x4e_65_75_54_72_65_65_03L;
+    private static final long MAGIC = 0x4e_65_75_54_72_65_65_00L | FORMAT_VERSION;
 
     private static final int CHECKSUM_OFFSET = 4 * Long.BYTES + 4 * Integer.BYTES;
     private static final int BYTES = CHECKSUM_OFFSET + Long.BYTES;

@@ -123,6 +123,11 @@ public final class RaftClient implements AutoCloseable {
         return call(Reply.Purged.class, id -> new EdgeRequest.Purge(id, target, names, isSoft));
     }
 
+    /** Raises the cluster version, unless a member does not support it or is not connected. */
+    public void finalizeUpgrade(int version) throws IOException {
+        call(Reply.Written.class, id -> new ServerRequest.Finalize(id, version));
+    }
+
     /** States that a node is dead, so that no purge waits for it. */
     public void fence(int member) throws IOException {
         call(Reply.Written.class, id -> new LeaseRequest.Fence(id, member));

@@ -261,6 +261,7 @@ final class RequestExecutor implements AutoCloseable {
                         MemberRequest.PromoteMember _,
                         MemberRequest.RemoveMember _,
                         MemberRequest.TransferLeader _,
+                        ServerRequest.Finalize _,
                         ServerRequest.Snapshot _ ->
                         false;
             };

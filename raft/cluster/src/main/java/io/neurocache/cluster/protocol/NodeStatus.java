@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the last index in its snapshot
  * @param clusterId the ID of the cluster whose data it has; 0 if it has none yet
  * @param peers the other members, if the server is the leader; else empty
+ * @param clusterVersion the version of the cluster's formats
+ * @param maxClusterVersion the highest one that the server supports
  */
 public record NodeStatus(
         int node,
@@ -36,7 +38,9 @@ public record NodeStatus(
         long keys,
         long sessions,
         @Default long clusterId,
-        List<Peer> peers) {
+        List<Peer> peers,
+        @Default("1") int clusterVersion,
+        @Default("1") int maxClusterVersion) {
     /** The role of a follower while a leader replaces what its damaged disk has lost. */
     public static final String REPAIRING = "repairing";
 

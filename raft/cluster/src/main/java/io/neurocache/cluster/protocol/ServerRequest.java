@@ -1,6 +1,7 @@
 package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.neurocache.base.Check;
 
 /** A request about the contacted server or the cluster. */
 public sealed interface ServerRequest extends Request {
@@ -12,6 +13,14 @@ public sealed interface ServerRequest extends Request {
     /** Lists the members of the cluster. */
     @JsonTypeName("members")
     record Members(long id) implements ServerRequest {}
+
+    /** Raises the cluster version. The leader proposes it only if all members support it. */
+    @JsonTypeName("finalize")
+    record Finalize(long id, int version) implements ServerRequest {
+        public Finalize {
+            Check.argument(version >= 1, "\"version\" must be at least 1");
+        }
+    }
 
     /** Takes a snapshot on the contacted server. */
     @JsonTypeName("snapshot")

@@ -48,6 +48,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     private final ClusterListener listener;
     private final CacheCoordinator caches;
     private final Membership membership;
+    private final ClusterVersion version;
     private final RequestMetrics metrics;
     private final Status status;
     private final RequestReader reader = new RequestReader();
@@ -74,6 +75,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         this.listener = listener;
         this.timeoutNanos = config.requestTimeout().toNanos();
         this.maxRequests = config.maxRequests();
+        this.version = new ClusterVersion(config.server().versions(), driver, state);
         this.metrics = new RequestMetrics();
 
         this.membership = new Membership(driver, state, listener, config.maxAbsence());
@@ -194,6 +196,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
             case ServerRequest.Members _ ->
                     pendingRequest.reply(new Reply.Members(status.members()));
             case MemberRequest change -> membership.serve(change, pendingRequest);
+            case ServerRequest.Finalize raise -> finalizeUpgrade(raise, pendingRequest);
             case ServerRequest.Snapshot _ ->
                     driver.snapshots().take(driver.nanoTime(), pendingRequest);
             case ServerRequest.ReadSnapshot(long _, long index, long offset) ->
@@ -208,6 +211,18 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                                     pendingRequest::failed);
             case KvRequest.KeyWrite _, EdgeRequest.EdgeWrite _, LeaseRequest _ ->
                     throw new IllegalArgumentException("served by the callers");
+        }
+    }
+
+    private void finalizeUpgrade(ServerRequest.Finalize request, PendingRequest pendingRequest) {
+        if (driver.changes(pendingRequest) == null) {
+            return; // This server does not lead, and has replied so.
+        }
+        String obstacle = version.obstacle(request.version());
+        if (obstacle.isEmpty()) {
+            driver.propose(command(request), pendingRequest);
+        } else {
+            pendingRequest.reject(ErrorCode.INVALID_REQUEST, obstacle);
         }
     }
 
@@ -242,6 +257,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
                     LeaseRequest _,
                     ServerRequest.Status _,
                     ServerRequest.Members _,
+                    ServerRequest.Finalize _,
                     ServerRequest.ReadSnapshot _ ->
                     throw new IllegalArgumentException("nothing to confirm");
         };
@@ -353,11 +369,13 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     /** Proposes an entry of this leader, which does not need to know the result. */
     private void propose(Request request) {
+        driver.propose(command(request), pending(request, (_, _) -> {}));
+    }
+
+    private static ByteString command(Request request) {
         ByteSink command = new ByteSink();
         request.write(command);
-        driver.propose(
-                ByteString.wrap(command.array(), 0, command.length()),
-                pending(request, (_, _) -> {}));
+        return ByteString.wrap(command.array(), 0, command.length());
     }
 
     /** Delivers requests to the leader, which may be this server. */
@@ -398,7 +416,10 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     @Override
     public void applied() {
-        caches.applied(kv());
+        version.applied();
+        if (!driver.isStopped()) {
+            caches.applied(kv());
+        }
     }
 
     @Override
@@ -412,6 +433,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
     public void ticked(long nowNanos) {
         caches.tick(nowNanos, this::propose);
         membership.tick(nowNanos);
+        version.tick(nowNanos, this::propose);
         status.refresh();
     }
 
@@ -426,6 +448,7 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
         long now = driver.nanoTime();
         caches.becameLeader(now);
         membership.becameLeader(now);
+        version.becameLeader(now);
     }
 
     @Override

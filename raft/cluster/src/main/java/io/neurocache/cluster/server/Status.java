@@ -12,6 +12,7 @@ import io.neurocache.raft.RaftNode;
 import io.neurocache.raft.Role.Candidate;
 import io.neurocache.raft.Role.PreCandidate;
 import io.neurocache.raft.server.Driver;
+import io.neurocache.raft.server.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
 final class Status {
     private final int id;
     private final String version;
+    private final VersionRange versions;
     private final Driver driver;
     private final RaftNode node;
     private final ReplicatedState state;
@@ -42,6 +44,7 @@ final class Status {
             CacheCoordinator caches) {
         this.id = config.id();
         this.version = config.version();
+        this.versions = config.server().versions();
         this.driver = driver;
         this.node = driver.node();
         this.state = state;
@@ -115,7 +118,9 @@ final class Status {
                 state.kv().keys(),
                 state.kv().sessions(),
                 node.configuration().clusterId(),
-                peers);
+                peers,
+                Math.max(versions.min(), state.kv().clusterVersion()),
+                versions.max());
     }
 
     private String role() {

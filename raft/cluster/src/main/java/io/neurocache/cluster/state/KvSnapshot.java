@@ -17,6 +17,7 @@ public final class KvSnapshot implements AutoCloseable {
     final Catalog.Position catalog;
     final List<EdgeTable.Announcement> edges;
     final List<LeaseHolder> holders;
+    final int clusterVersion;
     private final long index;
 
     KvSnapshot(
@@ -25,7 +26,9 @@ public final class KvSnapshot implements AutoCloseable {
             SessionTable sessions,
             PurgeHistory purges,
             Catalog catalog,
-            EdgeTable edges) {
+            EdgeTable edges,
+            int clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.index = index;
         this.view = view;
         this.sessions = sessions;

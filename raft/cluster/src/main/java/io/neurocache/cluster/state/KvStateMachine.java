@@ -12,6 +12,7 @@ import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
@@ -49,6 +50,7 @@ public final class KvStateMachine {
     private long appliedIndex;
     private long configIndex;
     private long appliedTerm;
+    private int clusterVersion = 1;
 
     /** Creates a state machine at index 0 over an empty table, which it owns from now on. */
     public KvStateMachine(KvTable table) {
@@ -100,7 +102,14 @@ public final class KvStateMachine {
      */
     public void saveSessions(SnapshotMeta meta, OutputStream out) throws IOException {
         try (KvSnapshot rest =
-                new KvSnapshot(appliedIndex, new NoKeys(), sessions, purges, catalog, edges)) {
+                new KvSnapshot(
+                        appliedIndex,
+                        new NoKeys(),
+                        sessions,
+                        purges,
+                        catalog,
+                        edges,
+                        clusterVersion)) {
             SnapshotWriter.write(rest, meta, out);
         }
     }
@@ -121,6 +130,11 @@ public final class KvStateMachine {
      */
     public long configIndex() {
         return configIndex;
+    }
+
+    /** Returns the highest cluster version in the log; 1 if it was never raised. */
+    public int clusterVersion() {
+        return clusterVersion;
     }
 
     /** Returns the number of keys. */
@@ -235,6 +249,10 @@ public final class KvStateMachine {
             case EdgeRequest.EdgeWrite write -> apply(index, write);
             case LeaseRequest.Register register -> edges.register(index, register);
             case LeaseRequest.Fence fence -> edges.fence(index, fence.member(), catalog.members());
+            case ServerRequest.Finalize(long _, int version) -> {
+                clusterVersion = Math.max(clusterVersion, version);
+                yield new KvResult.Written(index);
+            }
             default -> new KvResult.Rejected(ErrorCode.INVALID_REQUEST, "not a write");
         };
     }
@@ -380,7 +398,14 @@ public final class KvStateMachine {
      * at most 16 MiB, and creates a view of the table.
      */
     public KvSnapshot freeze() {
-        return new KvSnapshot(appliedIndex, table.view(), sessions.copy(), purges, catalog, edges);
+        return new KvSnapshot(
+                appliedIndex,
+                table.view(),
+                sessions.copy(),
+                purges,
+                catalog,
+                edges,
+                clusterVersion);
     }
 
     /**
@@ -407,7 +432,9 @@ public final class KvStateMachine {
     }
 
     private SnapshotMeta read(InputStream in) throws IOException {
-        SnapshotMeta meta = new SnapshotReader(table, sessions, purges, catalog, edges).read(in);
+        SnapshotReader snapshot = new SnapshotReader(table, sessions, purges, catalog, edges);
+        SnapshotMeta meta = snapshot.read(in);
+        clusterVersion = snapshot.clusterVersion();
         appliedIndex = meta.lastIncludedIndex();
         configIndex = appliedIndex;
         catalog.setMembers(meta.configuration());
@@ -416,6 +443,7 @@ public final class KvStateMachine {
 
     private void clear() {
         appliedIndex = 0;
+        clusterVersion = 1;
         table.clear();
         sessions.clear(0);
         purges.resume(0);

@@ -54,6 +54,7 @@ final class SnapshotReader {
     private final Catalog catalog;
     private final EdgeTable edges;
     private long lastIncludedIndex;
+    private int clusterVersion;
     private ByteString lastKey = ByteString.EMPTY;
 
     record Session(String client, List<Result> results) {}
@@ -97,6 +98,11 @@ final class SnapshotReader {
 
     SnapshotMeta read(InputStream in) throws IOException {
         return parse(in, this::document);
+    }
+
+    /** Returns the cluster version of the snapshot that was read. */
+    int clusterVersion() {
+        return clusterVersion;
     }
 
     /** Reads a snapshot, or its start, and closes the stream. */
@@ -163,8 +169,10 @@ final class SnapshotReader {
         catalog.resume(position);
         long keys = lines(in, "keys", this::key, this::put);
         SnapshotWriter.End end = field(in, "end", SnapshotWriter.End.class);
+        clusterVersion = end.clusterVersion();
+        Check.argument(clusterVersion >= 1, "invalid cluster version", clusterVersion);
         Check.argument(
-                end.equals(new SnapshotWriter.End(sessionCount, entries, keys)),
+                end.equals(new SnapshotWriter.End(sessionCount, entries, keys, clusterVersion)),
                 "wrong number of lines");
         Check.argument(in.nextToken() == JsonToken.END_OBJECT, "unterminated object");
         // Reads to the end of the stream, so that gzip verifies its checksum.

@@ -26,7 +26,9 @@ import java.util.List;
  */
 public final class SnapshotWriter {
     static final String FORMAT = "neurocache-kv";
-    static final int VERSION = 5;
+
+    /** The version of the format. */
+    public static final int VERSION = 5;
 
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -62,8 +64,8 @@ public final class SnapshotWriter {
         }
     }
 
-    /** The numbers of lines, which reveal an incomplete file. */
-    record End(long sessions, long entries, long keys) {}
+    /** The numbers of lines, which reveal an incomplete file, and the cluster version. */
+    record End(long sessions, long entries, long keys, @Default("1") int clusterVersion) {}
 
     private SnapshotWriter(OutputStream out) {
         this.out = out;
@@ -113,7 +115,8 @@ public final class SnapshotWriter {
                 all == 0 || entries == snapshot.catalog.count(), "missing entries", entries);
         Check.invariant(purges + entries + lines == all, "missing keys", lines);
         line.ascii("\n],\n\"end\":");
-        JsonRecords.write(new End(snapshot.sessions.size(), entries, lines), line);
+        JsonRecords.write(
+                new End(snapshot.sessions.size(), entries, lines, snapshot.clusterVersion), line);
         line.ascii("}\n");
         flush();
     }

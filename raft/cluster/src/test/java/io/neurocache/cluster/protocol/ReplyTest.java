@@ -163,7 +163,8 @@ class ReplyTest {
                 List.of(
                         new NodeStatus.Peer(2, 120, 412),
                         new NodeStatus.Peer(3, 0, NodeStatus.UNKNOWN));
-        return new NodeStatus(1, "0.1.0", 12, role, 3, leader, 120, 119, 121, 100, 2, 1, 0, peers);
+        return new NodeStatus(
+                1, "0.1.0", 12, role, 3, leader, 120, 119, 121, 100, 2, 1, 0, peers, 1, 1);
     }
 
     @Test

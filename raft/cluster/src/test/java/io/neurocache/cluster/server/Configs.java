@@ -3,6 +3,7 @@ package io.neurocache.cluster.server;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
+import io.neurocache.raft.server.VersionRange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -90,7 +91,8 @@ final class Configs {
                         snapshotBytes,
                         raft.snapshotAge(),
                         raft.memoryBytes(),
-                        raft.security()));
+                        raft.security(),
+                        VersionRange.OF_BUILD));
     }
 
     /** Copies a server's directory, like a backup or a crash. */

@@ -8,6 +8,7 @@ import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
+import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.store.StorageConfig;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
@@ -133,7 +134,8 @@ final class Servers implements AutoCloseable {
                         Duration.ofDays(1),
                         // As in a daemon with the default heap.
                         32 << 20,
-                        PortSecurity.NONE);
+                        PortSecurity.NONE,
+                        VersionRange.OF_BUILD);
         ClusterServerConfig config =
                 new ClusterServerConfig(
                         raft,

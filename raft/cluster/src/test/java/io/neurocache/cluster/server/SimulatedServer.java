@@ -20,6 +20,7 @@ import io.neurocache.raft.server.Environment;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.raft.server.RaftServerConfig;
+import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.store.Disk;
 import io.neurocache.raft.store.StorageConfig;
 import java.io.IOException;
@@ -129,7 +130,8 @@ public final class SimulatedServer {
             Path directory,
             RaftConfig raft,
             StorageConfig storage,
-            long snapshotBytes) {
+            long snapshotBytes,
+            VersionRange versions) {
         RaftServerConfig production = RaftServerConfig.of(id, listen, members, directory);
         return ClusterServerConfig.of(
                 new RaftServerConfig(
@@ -146,7 +148,8 @@ public final class SimulatedServer {
                         Duration.ofDays(1),
                         // Not by the heap, so that a seed gives the same run everywhere.
                         32 << 20,
-                        PortSecurity.NONE),
+                        PortSecurity.NONE,
+                        versions),
                 "simulated");
     }
 

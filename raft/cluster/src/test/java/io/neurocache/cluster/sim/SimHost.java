@@ -5,6 +5,7 @@ import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.cluster.server.SimulatedServer;
 import io.neurocache.raft.Message;
 import io.neurocache.raft.server.MemberAddress;
+import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.store.RaftStorage;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class SimHost implements ClusterListener {
     private boolean interruptsNextSnapshot;
     private boolean isDamagedInUse;
     private int cutsLeft;
+    private VersionRange build = new VersionRange(1, 1);
     private long healedNanos;
     private long lastRound;
     private @Nullable SimProcess process;
@@ -149,6 +151,11 @@ public final class SimHost implements ClusterListener {
         skewPermille = permille;
     }
 
+    /** Lets this host's clock jump ahead. */
+    void skip(Duration time) {
+        clockStart += time.toNanos();
+    }
+
     /** Returns how long a time on this host's clock really is. */
     long realNanos(long nanos) {
         return nanos - nanos / 1000 * skewPermille;
@@ -214,6 +221,13 @@ public final class SimHost implements ClusterListener {
 
     // ---- The life of the server.
 
+    /** Selects the build of the next process. Returns whether it is another one. */
+    boolean install(VersionRange next) {
+        boolean isOther = !next.equals(build);
+        build = next;
+        return isOther;
+    }
+
     /** Starts the server unless it is running or is kept down. */
     void start() {
         if (server != null || isKeptDown) {
@@ -276,7 +290,8 @@ public final class SimHost implements ClusterListener {
                                 directory,
                                 plan.raft(),
                                 plan.storage(member),
-                                plan.snapshotBytes())
+                                plan.snapshotBytes(),
+                                build)
                         .withLease(lease);
         return plan.isJoining()
                 ? SimulatedServer.withAbsence(config, Duration.ofMillis(plan.absenceMillis()))

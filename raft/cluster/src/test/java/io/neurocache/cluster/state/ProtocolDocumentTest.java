@@ -114,6 +114,7 @@ class ProtocolDocumentTest {
                         "promoteMember",
                         "removeMember",
                         "transferLeader",
+                        "finalize",
                         "snapshot");
         for (String op : operations) {
             assertTrue(document.contains("\"op\":\"" + op + "\""), op);

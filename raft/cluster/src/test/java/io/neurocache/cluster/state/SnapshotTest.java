@@ -275,7 +275,8 @@ class SnapshotTest {
                         new SessionTable(1 << 20),
                         new PurgeHistory(table, 1 << 20),
                         new Catalog(table, 1),
-                        new EdgeTable())) {
+                        new EdgeTable(),
+                        1)) {
             SnapshotWriter.write(snapshot, new SnapshotMeta(1, 1, Rig.THREE), out);
         }
 

@@ -166,6 +166,21 @@ public final class Driver {
         return peers.rejectionOf(member);
     }
 
+    /** Returns the highest cluster version that a member supports; 0 if it is not connected. */
+    public int maxVersionOf(int member) {
+        return peers.maxVersionOf(member);
+    }
+
+    /**
+     * Sets the cluster version that this server has applied. Servers that do not support it are
+     * rejected.
+     *
+     * @param isLatest whether the log has no higher one
+     */
+    public void setClusterVersion(int version, boolean isLatest) {
+        peers.setClusterVersion(version, isLatest);
+    }
+
     /** Returns the time on the server's clock. */
     public long nanoTime() {
         return nanoClock.getAsLong();
@@ -267,7 +282,7 @@ public final class Driver {
     }
 
     /** Stops the server for good, because it can no longer be relied on. */
-    void fail(String message) {
+    public void fail(String message) {
         if (!isStopped) {
             log.error("n{} t{} stopped: {}", node.id(), node.currentTerm(), message);
             close();

@@ -35,6 +35,8 @@ final class Peers {
     private final Map<Integer, MemberEndpoints> initialAddresses = new HashMap<>();
     private final Map<Integer, PeerLink> links = new HashMap<>();
     private Configuration configuration = Configuration.EMPTY;
+    private int clusterVersion;
+    private boolean isVersionLatest;
 
     /**
      * Creates an instance without connections.
@@ -53,6 +55,7 @@ final class Peers {
         this.listener = listener;
         this.node = node;
         this.directoryId = directoryId;
+        this.clusterVersion = config.versions().min();
         for (MemberAddress member : config.members()) {
             initialAddresses.put(member.id(), new MemberEndpoints(member.raft(), member.service()));
         }
@@ -121,7 +124,9 @@ final class Peers {
     PeerFrame.Hello hello(int to) {
         Event.Connected self = node.identity(directoryId);
         return new PeerFrame.Hello(
-                PeerFrame.PROTOCOL,
+                config.versions().max(),
+                config.versions().min(),
+                clusterVersion,
                 config.cluster(),
                 config.id(),
                 to,
@@ -143,10 +148,9 @@ final class Peers {
         if (!hello.cluster().equals(config.cluster())) {
             return "this server belongs to cluster " + config.cluster();
         }
-        if (hello.protocol() != PeerFrame.PROTOCOL) {
-            // It may propose commands that this server cannot apply.
-            return "this server has protocol version %d, not %d; install the same version of both"
-                    .formatted(PeerFrame.PROTOCOL, hello.protocol());
+        String mismatch = versionMismatch(hello);
+        if (!mismatch.isEmpty()) {
+            return mismatch;
         }
         if (from == config.id()) {
             return "this is n" + config.id() + " itself";
@@ -164,6 +168,38 @@ final class Peers {
             return "n" + from + LOST_DISK + "; remove it from the cluster and add it again";
         }
         return "";
+    }
+
+    /** The version only grows, so that of a server that lags is a lower bound. */
+    private String versionMismatch(PeerFrame.Hello hello) {
+        String tooOld =
+                "n%d supports cluster versions up to %d, but n%d uses version %d; upgrade n%1$d";
+        if (hello.protocol() < clusterVersion) {
+            return tooOld.formatted(hello.from(), hello.protocol(), config.id(), clusterVersion);
+        }
+        int max = config.versions().max();
+        if (max < hello.clusterVersion()) {
+            return tooOld.formatted(config.id(), max, hello.from(), hello.clusterVersion());
+        }
+        if (isVersionLatest && hello.minProtocol() > clusterVersion) {
+            return ("n%d needs cluster version %d or later, but the cluster has version %d; run"
+                            + " neuroctl cluster finalize first")
+                    .formatted(hello.from(), hello.minProtocol(), clusterVersion);
+        }
+        return "";
+    }
+
+    /** See {@link Driver#setClusterVersion}. */
+    void setClusterVersion(int version, boolean isLatest) {
+        clusterVersion = version;
+        isVersionLatest = isLatest;
+    }
+
+    /** See {@link Driver#maxVersionOf}. */
+    int maxVersionOf(int member) {
+        PeerLink link = links.get(member);
+        PeerFrame.Hello hello = link == null ? null : link.accepted();
+        return hello == null ? 0 : hello.protocol();
     }
 
     /**

@@ -33,6 +33,7 @@ import java.util.TreeSet;
  * @param memoryBytes what all clients together can make the server hold: connections, frames,
  *     requests and replies. At least 1 MiB; the largest frame needs 22 MiB
  * @param security the secret and certificates for the port and for connections to other servers
+ * @param versions the cluster versions that this server supports
  */
 public record RaftServerConfig(
         int id,
@@ -47,7 +48,8 @@ public record RaftServerConfig(
         long snapshotBytes,
         Duration snapshotAge,
         long memoryBytes,
-        PortSecurity security) {
+        PortSecurity security,
+        VersionRange versions) {
 
     /** The shortest election timeout that can be set: four heartbeats. */
     public static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(200);
@@ -107,7 +109,8 @@ public record RaftServerConfig(
                 DEFAULT_SNAPSHOT_BYTES,
                 Duration.ofDays(1),
                 Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
-                PortSecurity.NONE);
+                PortSecurity.NONE,
+                VersionRange.OF_BUILD);
     }
 
     /** Returns the initial configuration, used until the log contains one. */
@@ -135,7 +138,8 @@ public record RaftServerConfig(
                 snapshotBytes,
                 snapshotAge,
                 memoryBytes,
-                other);
+                other,
+                versions);
     }
 
     /** Returns a copy with another election timeout. */
@@ -153,7 +157,8 @@ public record RaftServerConfig(
                 snapshotBytes,
                 snapshotAge,
                 memoryBytes,
-                security);
+                security,
+                versions);
     }
 
     /** Returns the default limits and timeouts of the core. */

@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -27,8 +30,10 @@ import java.util.stream.Collectors;
  */
 public record BootstrapRecord(
         String cluster, SortedSet<Integer> voters, SortedSet<Integer> learners) {
-    private static final String NAME = "founded";
-    private static final String HEAD = "neurocache founding record 1\ncluster ";
+    static final String NAME = "founded";
+    private static final int FORMAT_VERSION = 1;
+    private static final String KIND = "neurocache founding record ";
+    private static final String HEAD = KIND + FORMAT_VERSION + "\ncluster ";
     private static final String MEMBERS = "\nmembers ";
     private static final String LEARNERS = "\nlearners ";
 
@@ -95,6 +100,15 @@ public record BootstrapRecord(
                             + found.names()
                             + ", but the configuration names "
                             + record.names());
+        }
+    }
+
+    static void checkFormat(Disk disk, Path file) throws IOException {
+        String text = Objects.requireNonNullElse(CheckedText.read(disk, file), "");
+        Matcher head = Pattern.compile(KIND + "(\\d{1,9})").matcher(text);
+        int version = head.lookingAt() ? Integer.parseInt(head.group(1)) : FORMAT_VERSION;
+        if (version != FORMAT_VERSION) {
+            throw StorageException.otherVersion(file, "record", version, FORMAT_VERSION);
         }
     }
 

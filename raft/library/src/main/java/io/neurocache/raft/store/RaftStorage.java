@@ -157,6 +157,15 @@ public final class RaftStorage implements AutoCloseable {
         return HardStateFiles.nodeId(RealDisk.INSTANCE, directory.toAbsolutePath());
     }
 
+    /**
+     * Checks the formats of the files in a directory. It writes nothing, and ignores damage.
+     *
+     * @throws StorageException if another build has written one that this one cannot read
+     */
+    public static void checkFormats(Path directory) throws IOException {
+        StorageOpening.checkFormats(RealDisk.INSTANCE, directory.toAbsolutePath());
+    }
+
     /** Returns the hard state found at open. */
     public HardState hardState() {
         return hardState;

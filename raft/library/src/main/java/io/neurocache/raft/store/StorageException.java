@@ -53,7 +53,8 @@ public final class StorageException extends IOException {
                 Kind.CORRUPT, file + " is corrupt at byte " + offset + ": " + what);
     }
 
-    static StorageException otherVersion(Path file, String what, int found, int supported) {
+    /** Returns the error for a file that another build has written. */
+    public static StorageException otherVersion(Path file, String what, int found, int supported) {
         return new StorageException(
                 Kind.OTHER_VERSION,
                 "%s has %s format %s, but only format %s is supported"

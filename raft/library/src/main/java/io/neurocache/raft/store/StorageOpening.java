@@ -54,6 +54,37 @@ final class StorageOpening {
         return absolute;
     }
 
+    /** See {@link RaftStorage#checkFormats}. */
+    static void checkFormats(Disk disk, Path directory) throws IOException {
+        for (String name : disk.names(directory)) {
+            Path path = directory.resolve(name);
+            try {
+                if (name.startsWith("state-")) {
+                    HardStateFiles.nodeId(disk, directory);
+                } else if (name.equals(BootstrapRecord.NAME)) {
+                    BootstrapRecord.checkFormat(disk, path);
+                } else if (name.matches("log-.*\\.seg|.*\\.snap")) {
+                    checkHeader(disk, path);
+                }
+            } catch (StorageException e) {
+                if (e.kind() == StorageException.Kind.OTHER_VERSION) {
+                    throw e;
+                }
+                // Damage is repaired or reported when the directory is opened.
+            }
+        }
+    }
+
+    private static void checkHeader(Disk disk, Path path) throws IOException {
+        try (Disk.DiskFile file = disk.open(path, Disk.Access.READ)) {
+            if (path.toString().endsWith(".seg")) {
+                SegmentHeader.read(path, file);
+            } else {
+                SnapshotHeader.read(path, file);
+            }
+        }
+    }
+
     Opened open() throws IOException {
         try {
             return openParts();

@@ -6,8 +6,6 @@ import io.neurocache.raft.Message;
 
 /** A frame between servers. */
 public sealed interface PeerFrame {
-    /** The protocol version of this program. */
-    int PROTOCOL = 1;
 
     /** The maximum size of the name of a cluster, in bytes of UTF-8. */
     int MAX_CLUSTER_BYTES = 128;
@@ -16,7 +14,9 @@ public sealed interface PeerFrame {
      * The first frame in each direction. The server that made the connection repeats it every
      * second, and the other one replies to each.
      *
-     * @param protocol the highest protocol version that the sender supports, from 1
+     * @param protocol the highest cluster version that the sender supports, from 1
+     * @param minProtocol the lowest one
+     * @param clusterVersion the version of its cluster, as far as the sender has applied the log
      * @param cluster the name of the cluster, 1 to {@link #MAX_CLUSTER_BYTES} bytes. A server of
      *     another cluster has connected to a wrong address
      * @param from the sender's id
@@ -32,6 +32,8 @@ public sealed interface PeerFrame {
      */
     record Hello(
             int protocol,
+            int minProtocol,
+            int clusterVersion,
             String cluster,
             int from,
             int to,

@@ -27,6 +27,8 @@ public final class PeerReader {
             Set.of(
                     "rpc",
                     "protocol",
+                    "minProtocol",
+                    "clusterVersion",
                     "cluster",
                     "directory",
                     "clusterId",
@@ -167,6 +169,8 @@ public final class PeerReader {
         }
         return new PeerFrame.Hello(
                 fields.positive("protocol"),
+                version("minProtocol"),
+                version("clusterVersion"),
                 cluster,
                 fields.positive("from"),
                 fields.positive("to"),
@@ -181,6 +185,10 @@ public final class PeerReader {
                         optional("commit"),
                         optional("toDirectory"),
                         optional("toCommit")));
+    }
+
+    private int version(String name) throws WireException {
+        return fields.has(name) ? fields.positive(name) : 1;
     }
 
     private long optional(String name) throws WireException {

@@ -21,6 +21,10 @@ public final class PeerWriter {
         switch (frame) {
             case PeerFrame.Hello hello -> {
                 begin(sink, "Hello").ascii(",\"protocol\":").number(hello.protocol());
+                if (hello.clusterVersion() > 1) {
+                    number(sink, "minProtocol", hello.minProtocol());
+                    number(sink, "clusterVersion", hello.clusterVersion());
+                }
                 JsonText.string(sink.ascii(",\"cluster\":"), hello.cluster());
                 number(sink, "from", hello.from());
                 number(sink, "to", hello.to());

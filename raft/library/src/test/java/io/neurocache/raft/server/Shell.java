@@ -79,7 +79,8 @@ final class Shell implements StorageListener, AutoCloseable {
                         1L << 30,
                         Duration.ofDays(1),
                         32 << 20,
-                        PortSecurity.NONE);
+                        PortSecurity.NONE,
+                        VersionRange.OF_BUILD);
         driver = driver(config);
     }
 

@@ -1,0 +1,295 @@
+package io.neurocache.cluster.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.protocol.MemberRequest;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ReplyFrame;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.raft.server.VersionRange;
+import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.raft.sim.check.Violation;
+import io.neurocache.raft.wire.ErrorCode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real servers in virtual time, with builds whose ranges of cluster versions differ. */
+@ExtendWith(QuietLogs.class)
+class UpgradeTest {
+    private static final VersionRange OLD = new VersionRange(1, 1);
+    private static final VersionRange NEW = new VersionRange(1, 2);
+    private static final VersionRange NEWEST = new VersionRange(2, 3);
+    private static final List<Integer> VOTERS = List.of(1, 2, 3);
+    private static final int SPARE = 4;
+    private static final int SECONDS = 20;
+
+    // Set before each test.
+    @SuppressWarnings("NullAway.Init")
+    private ServerLife life;
+
+    @BeforeEach
+    void create(@TempDir Path directory) {
+        life = new ServerLife(ServerPlan.calm(1, 1, 0), directory, LeaseHolders::new, null);
+    }
+
+    @AfterEach
+    void close() {
+        life.close();
+    }
+
+    private SimulatedServer server(int id) {
+        return Objects.requireNonNull(life.host(id).server());
+    }
+
+    private void start(int id, VersionRange build) {
+        life.host(id).kill();
+        life.host(id).install(build);
+        life.host(id).start();
+    }
+
+    private void found(VersionRange build) {
+        VOTERS.forEach(id -> start(id, build));
+        life.await("there is no leader", SECONDS, () -> life.leader() != 0);
+        life.runFor(1);
+    }
+
+    private void roll(VersionRange build, List<Integer> ids) {
+        for (int id : ids) {
+            start(id, build);
+            life.await("it does not catch up", SECONDS, () -> isCaughtUp(id));
+        }
+        life.runFor(2);
+    }
+
+    private boolean isCaughtUp(int id) {
+        return life.leader() != 0
+                && server(id).appliedIndex() == life.member(life.leader()).lastIndex();
+    }
+
+    private List<Integer> versions() {
+        return VOTERS.stream().map(id -> server(id).access().status().clusterVersion()).toList();
+    }
+
+    private void awaitVersion(int version) {
+        List<Integer> expected = List.of(version, version, version);
+        life.await("the version is not raised", SECONDS, () -> versions().equals(expected));
+    }
+
+    private Reply send(Request request) {
+        List<Reply> replies = new ArrayList<>();
+        ClientSocket.Listener listener =
+                new ClientSocket.Listener() {
+                    @Override
+                    public void replied(ReplyFrame frame) {
+                        replies.add(frame.reply());
+                    }
+
+                    @Override
+                    public void lost() {
+                        life.world().note(0);
+                    }
+                };
+        new ClientSocket(life.network(), life.leader(), listener).send(request);
+        life.await("there is no reply", SECONDS, () -> !replies.isEmpty());
+        return replies.getFirst();
+    }
+
+    private void assertFinalizeFails(String message) {
+        assertEquals(
+                new Reply.Failed(ErrorCode.INVALID_REQUEST, message),
+                send(new ServerRequest.Finalize(1, 2)));
+    }
+
+    private void awaitRejection(int id, String message) {
+        life.await(
+                "the leader does not say: " + message,
+                SECONDS,
+                () ->
+                        life.leader() != 0
+                                && message.formatted(life.leader())
+                                        .equals(
+                                                server(life.leader())
+                                                        .access()
+                                                        .rejections()
+                                                        .get(id)));
+    }
+
+    private void letTimePass(Duration time) {
+        life.host(life.leader()).skip(time);
+        life.runFor(2);
+    }
+
+    @Test
+    void theLeaderRaisesTheVersionADayAfterTheLastUpgrade() {
+        found(OLD);
+        roll(NEW, List.of(1, 2));
+        letTimePass(Duration.ofDays(2));
+        roll(NEW, List.of(3));
+        letTimePass(Duration.ofHours(23));
+        assertEquals(List.of(1, 1, 1), versions());
+        letTimePass(Duration.ofHours(1));
+        awaitVersion(2);
+    }
+
+    @Test
+    void allNodesCanGoBackUntilThen() {
+        found(OLD);
+        roll(NEW, VOTERS);
+        roll(OLD, VOTERS);
+        assertEquals(List.of(1, 1, 1), versions());
+    }
+
+    @Test
+    void aNewClusterStartsAtTheHighestVersion() {
+        found(NEWEST);
+        awaitVersion(3);
+    }
+
+    @Test
+    void anOperatorCanFinalizeOnceEveryMemberIsUpgraded() {
+        found(OLD);
+        roll(NEW, List.of(1, 2));
+        assertFinalizeFails("n3 supports cluster versions up to 1; upgrade it first");
+        life.host(3).kill();
+        life.runFor(3);
+        assertFinalizeFails("n3 is not connected to the leader; start it or remove it");
+        roll(NEW, List.of(3));
+        send(new ServerRequest.Finalize(1, 2));
+        awaitVersion(2);
+
+        send(new ServerRequest.Finalize(2, 1));
+        send(new ServerRequest.Snapshot(3));
+        roll(NEWEST, VOTERS);
+        assertEquals(List.of(2, 2, 2), versions());
+    }
+
+    @Test
+    void theVersionIsInTheSnapshot() {
+        found(NEW);
+        awaitVersion(2);
+        int leader = life.leader();
+        send(new ServerRequest.Snapshot(1));
+        start(leader, NEW);
+        assertEquals(2, server(leader).access().status().clusterVersion());
+    }
+
+    @Test
+    void aServerStopsIfItsLogHasAVersionThatItDoesNotSupport() {
+        found(NEW);
+        awaitVersion(2);
+        int leader = life.leader();
+        send(new ServerRequest.Snapshot(1));
+        start(leader, OLD);
+        String message =
+                String.valueOf(assertThrows(Violation.class, () -> life.runFor(1)).getMessage());
+        assertTrue(
+                message.contains(
+                        "the log has cluster version 2, but this build supports version 1"),
+                message);
+    }
+
+    @Test
+    void aNodeThatIsTooOldIsRejected() {
+        found(NEW);
+        awaitVersion(2);
+        addSpare(OLD);
+        awaitRejection(
+                SPARE, "n4 supports cluster versions up to 1, but n%d uses version 2; upgrade n4");
+        assertEquals(0, server(SPARE).appliedIndex());
+    }
+
+    @Test
+    void aNodeThatIsTooNewIsRejected() {
+        found(OLD);
+        roll(NEW, VOTERS);
+        addSpare(NEWEST);
+        awaitRejection(
+                SPARE,
+                "n4 needs cluster version 2 or later, but the cluster has version 1; run neuroctl"
+                        + " cluster finalize first");
+        assertEquals(0, server(SPARE).appliedIndex());
+    }
+
+    private void addSpare(VersionRange build) {
+        start(SPARE, build);
+        send(
+                new MemberRequest.AddMember(
+                        1, SPARE, Network.host(SPARE) + ":" + Network.PORT, "", true));
+    }
+
+    /**
+     * With all failures of the simulation, whose invariants include that no server stops. An old
+     * one would, if the version were raised too early. {@code -Dsim.lives} runs more seeds.
+     */
+    @Test
+    void theVersionIsNeverRaisedWhileAMemberHasTheOldBuild() {
+        List<Long> raised = new ArrayList<>();
+        LongStream.iterate(1, seed -> seed + 1)
+                .filter(seed -> ServerPlan.of(seed).isCheap() && ServerPlan.of(seed).voters() > 1)
+                .limit(Long.getLong("sim.lives", 6))
+                .forEach(seed ->
+                        ServerLife.live(
+                                seed,
+                                troubled -> {
+                                    upgradeAtRandom(troubled, () -> raised.add(seed));
+                                    return new LeaseHolders(troubled);
+                                },
+                                null));
+        assertFalse(raised.isEmpty(), "no run has raised the version");
+    }
+
+    /** Restarts one host with the new build and tries to finalize, a few times a second. */
+    private static void upgradeAtRandom(ServerLife troubled, Runnable onRaised) {
+        SimRandom random = new SimRandom(troubled.plan().seed());
+        for (long at = 0;
+                at < troubled.plan().troubledSeconds() * World.SECOND;
+                at += 250 * World.MILLI) {
+            troubled.world()
+                    .at(
+                            at,
+                            () -> {
+                                SimHost host = troubled.host(random.between(1, troubled.voters()));
+                                if (random.nextBoolean() && host.install(NEW)) {
+                                    host.restartGracefully();
+                                }
+                                troubled.hosts()
+                                        .subList(troubled.voters(), troubled.maxId())
+                                        .forEach(spare -> spare.install(NEW));
+                                troubled.visitors()
+                                        .visit(troubled.anyServer())
+                                        .send(new ServerRequest.Finalize(1, 2));
+                                checkBuilds(troubled, onRaised);
+                            });
+        }
+    }
+
+    private static void checkBuilds(ServerLife troubled, Runnable onRaised) {
+        SimulatedServer leader =
+                troubled.leader() == 0 ? null : troubled.host(troubled.leader()).server();
+        if (leader == null || leader.access().status().clusterVersion() == 1) {
+            return;
+        }
+        onRaised.run();
+        for (int id : troubled.members()) {
+            SimulatedServer member = troubled.host(id).server();
+            if (member != null && member.access().status().maxClusterVersion() == 1) {
+                troubled.world()
+                        .violated("MembersSupportTheVersion", "n" + id + " has the old build");
+            }
+        }
+    }
+}
