@@ -21,12 +21,12 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -36,6 +36,9 @@ import javax.net.ssl.SSLSocket;
  * Only name resolution has no deadline.
  */
 final class Connection implements AutoCloseable {
+    /** The JDK has no type of exception for a peer that does not use TLS. */
+    private static final String NOT_TLS = "unrecognized SSL message";
+
     private static final ScheduledThreadPoolExecutor TIMER =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("raft-client-timer").factory());
@@ -101,11 +104,12 @@ final class Connection implements AutoCloseable {
             if (e.getCause() instanceof IOException lost && !(lost instanceof SSLException)) {
                 throw lost;
             }
-            String other =
-                    e instanceof SSLHandshakeException
-                            ? "TLS handshake failed: " + e.getMessage()
-                            : "the server does not use TLS";
-            throw new AuthException(ClusterTls.distrust(e).orElse(other), e);
+            Optional<String> reason = ClusterTls.distrust(e);
+            if (reason.isEmpty() && !String.valueOf(e.getMessage()).contains(NOT_TLS)) {
+                // Such as a server that stops, or closes a slow handshake: worth another attempt.
+                throw new IOException("TLS handshake failed: " + e.getMessage(), e);
+            }
+            throw new AuthException(reason.orElse("the server does not use TLS"), e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.neurocache.cluster.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,12 +29,17 @@ import io.neurocache.raft.transport.PendingHandshakes;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,6 +232,25 @@ class PortSecretIT {
         AuthException e = assertThrows(AuthException.class, () -> askAsGuest(other, "invitation"));
         assertEquals(ClusterTrust.OTHER_AUTHORITY, e.getMessage());
         assertEquals(List.of(), requests);
+    }
+
+    @Test
+    void aServerThatClosesDuringTheHandshakeIsNotTakenForAnotherCluster() throws Exception {
+        servers = new Servers(folder, 1);
+        byte[] closeNotify = {0x15, 3, 3, 0, 2, 1, 0};
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Endpoint endpoint = new Endpoint("127.0.0.1", port.getLocalPort());
+            var call =
+                    new FutureTask<>(
+                            () -> GuestClient.exchange(endpoint, HASH, new byte[1], TIMEOUT));
+            Thread.ofVirtual().start(call);
+            try (Socket accepted = port.accept()) {
+                accepted.getOutputStream().write(closeNotify);
+                Throwable failure = assertThrows(ExecutionException.class, call::get).getCause();
+                assertInstanceOf(IOException.class, failure);
+                assertFalse(failure instanceof AuthException, String.valueOf(failure));
+            }
+        }
     }
 
     @Test
