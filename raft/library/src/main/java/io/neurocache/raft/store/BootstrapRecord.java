@@ -6,10 +6,7 @@ import io.neurocache.raft.RaftNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,13 +20,8 @@ import java.util.stream.Collectors;
  * other acknowledged. This record makes such a start fail. It is text, with a line for each fact
  * and a CRC-32C of all previous lines. The line of the learners is omitted if the cluster has no
  * learners.
- *
- * @param cluster the name of the cluster
- * @param voters the ids of the initial voters
- * @param learners the ids of the initial learners
  */
-public record BootstrapRecord(
-        String cluster, SortedSet<Integer> voters, SortedSet<Integer> learners) {
+public final class BootstrapRecord {
     static final String NAME = "founded";
     private static final int FORMAT_VERSION = 1;
     private static final String KIND = "neurocache founding record ";
@@ -37,11 +29,7 @@ public record BootstrapRecord(
     private static final String MEMBERS = "\nmembers ";
     private static final String LEARNERS = "\nlearners ";
 
-    public BootstrapRecord {
-        voters = new TreeSet<>(voters);
-        learners = new TreeSet<>(learners);
-        Check.argument(cluster.indexOf('\n') < 0, "the name of a cluster must be a single line");
-    }
+    private BootstrapRecord() {}
 
     /**
      * Deletes the record if the disk has damaged it, and returns whether it did. It holds no vote
@@ -71,35 +59,41 @@ public record BootstrapRecord(
     public static void check(
             Disk disk, Path directory, String cluster, Configuration configured, RaftNode node)
             throws IOException {
-
+        Check.argument(cluster.indexOf('\n') < 0, "the name of a cluster must be a single line");
         Path file = directory.resolve(NAME);
-        BootstrapRecord record =
-                new BootstrapRecord(cluster, configured.voters(), configured.learners());
         boolean isConfigured = !configured.voters().isEmpty();
+        String members =
+                ids(configured.voters())
+                        + (configured.learners().isEmpty()
+                                ? ""
+                                : LEARNERS + ids(configured.learners()));
         if (!disk.exists(file)) {
             if (node.lastIndex() == 0 && isConfigured) {
-                record.write(disk, file);
+                CheckedText.write(disk, file, HEAD + cluster + MEMBERS + members);
             }
             return;
         }
-        BootstrapRecord found = read(disk, file);
-        if (!found.cluster.equals(cluster)) {
+        String text = CheckedText.read(disk, file);
+        int membersAt = text == null ? -1 : text.lastIndexOf(MEMBERS);
+        if (text == null || !text.startsWith(HEAD) || membersAt < HEAD.length()) {
+            throw StorageException.corrupt(file, 0, "it is not a list of initial members");
+        }
+        String foundCluster = text.substring(HEAD.length(), membersAt);
+        if (!foundCluster.equals(cluster)) {
             throw new StorageException(
                     StorageException.Kind.FOREIGN_FILE,
-                    directory + " belongs to cluster " + found.cluster + ", not to " + cluster);
+                    directory + " belongs to cluster " + foundCluster + ", not to " + cluster);
         }
         // Once the log has a configuration, the settings no longer decide who votes. A log that is
         // being repaired may lack it, but then the server cannot be elected.
         boolean settingsCount =
                 isConfigured && node.configurationIndex() == 0 && !node.isRepairing();
-        if (settingsCount && !record.equals(found)) {
+        String found = text.substring(membersAt + MEMBERS.length());
+        if (settingsCount && !found.equals(members)) {
             throw new StorageException(
                     StorageException.Kind.FOREIGN_FILE,
-                    directory
-                            + " was bootstrapped with "
-                            + found.names()
-                            + ", but the configuration names "
-                            + record.names());
+                    "%s was bootstrapped with %s, but the configuration names %s"
+                            .formatted(directory, names(found), names(members)));
         }
     }
 
@@ -112,48 +106,15 @@ public record BootstrapRecord(
         }
     }
 
-    private String names() {
-        String both = learners.isEmpty() ? "" : ", ";
-        return names(voters, "") + both + names(learners, " (learner)");
-    }
-
-    private static String names(Collection<Integer> ids, String note) {
-        return ids.stream().sorted().map(id -> "n" + id + note).collect(Collectors.joining(", "));
-    }
-
     private static String ids(Collection<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
-    private void write(Disk disk, Path file) throws IOException {
-        String text = HEAD + cluster + MEMBERS + ids(voters);
-        if (!learners.isEmpty()) {
-            text += LEARNERS + ids(learners);
-        }
-        CheckedText.write(disk, file, text);
-    }
-
-    private static BootstrapRecord read(Disk disk, Path file) throws IOException {
-        String text = CheckedText.read(disk, file);
-        int membersAt = text == null ? -1 : text.lastIndexOf(MEMBERS);
-        if (text == null || !text.startsWith(HEAD) || membersAt < HEAD.length()) {
-            throw StorageException.corrupt(file, 0, "it is not a list of initial members");
-        }
-        int learnersAt = text.indexOf(LEARNERS, membersAt);
-        int votersEnd = learnersAt < 0 ? text.length() : learnersAt;
-        SortedSet<Integer> voters = parse(text.substring(membersAt + MEMBERS.length(), votersEnd));
-        SortedSet<Integer> learners =
-                learnersAt < 0
-                        ? Collections.emptySortedSet()
-                        : parse(text.substring(learnersAt + LEARNERS.length()));
-        return new BootstrapRecord(text.substring(HEAD.length(), membersAt), voters, learners);
-    }
-
-    private static SortedSet<Integer> parse(String text) {
-        SortedSet<Integer> ids = new TreeSet<>();
-        for (String id : text.split(" ", -1)) {
-            ids.add(Integer.valueOf(id));
-        }
-        return ids;
+    /** Turns the lines of the members into text such as "n1, n2 and the learners n3". */
+    private static String names(String members) {
+        return "n"
+                + members.replace(LEARNERS, "|")
+                        .replace(" ", ", n")
+                        .replace("|", " and the learners n");
     }
 }
