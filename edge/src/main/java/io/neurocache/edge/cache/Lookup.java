@@ -297,8 +297,12 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
         exchange.describe(source, upstream);
         selected(response.head(), response.length());
+
         // Of the peers whose refreshes share a fill, only the first has caused a request.
-        boolean isFree = status.isCollapsed() && isRefresh();
+        boolean isFree =
+                status instanceof CacheStatus.Forwarded forwarded
+                        && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED
+                        && isRefresh();
         Responder.send(
                 cache,
                 exchange,
@@ -311,6 +315,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         exchange.selected(
                 Refresher.freshMillis(head.freshness(), cache.clock.millis()),
                 Refresher.lifetimeMillis(head, length),
+                Refresher.staleMillis(head.freshness()),
                 this);
     }
 
@@ -607,9 +612,6 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         finish(() -> {
             cache.recorder.fetched(request, result);
             filledVary = result.vary();
-            if (result.status().isCollapsed() || result.source().isCollapsed()) {
-                exchange.collapsed();
-            }
             respond(
                     result.response(),
                     result.status(),

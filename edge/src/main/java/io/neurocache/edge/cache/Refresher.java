@@ -39,7 +39,7 @@ public final class Refresher implements CacheRefresher {
     private static final VaryKey OF_BROWSERS =
             new VaryKey(List.of("accept-encoding"), List.of("br, gzip"));
 
-    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0);
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
 
     private final Cache cache;
     private final EventLoopGroup loops;
@@ -69,8 +69,12 @@ public final class Refresher implements CacheRefresher {
     }
 
     private static long servedMillis(Freshness freshness) {
-        return freshness.freshnessLifetimeMillis()
-                + 1_000 * freshness.staleWhileRevalidateSeconds();
+        return freshness.freshnessLifetimeMillis() + staleMillis(freshness);
+    }
+
+    /** Returns for how long after its expiry a response is served while it is validated. */
+    static long staleMillis(Freshness freshness) {
+        return 1_000 * freshness.staleWhileRevalidateSeconds();
     }
 
     /**
@@ -293,9 +297,10 @@ public final class Refresher implements CacheRefresher {
                                                     ? lifetimeMillis(
                                                             head, cache.store.bodyLength(handle))
                                                     : 0,
+                                            staleMillis(head.freshness()),
                                             variant.id())
                                     : null;
                         });
-        return stored == null ? new Result(source, 0, 0, 0) : stored;
+        return stored == null ? new Result(source, 0, 0, 0, 0) : stored;
     }
 }

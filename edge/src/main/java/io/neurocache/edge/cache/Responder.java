@@ -98,7 +98,6 @@ final class Responder {
                 cache.upstreams.self(),
                 head.asOfIndex(),
                 status instanceof CacheStatus.Forwarded,
-                status.isCollapsed(),
                 head.provenance() == StoredHead.Provenance.UPLOAD,
                 selected.body().checksum());
     }

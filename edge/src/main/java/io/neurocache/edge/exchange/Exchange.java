@@ -143,12 +143,12 @@ public interface Exchange {
      */
     default void describe(Outcome source, String upstream) {}
 
-    /** Reports {@link RequestRecord#freshMillis} and the two values after it. */
+    /** Reports {@link RequestRecord#freshMillis} and the three values after it. */
     default void selected(
-            long freshMillis, long lifetimeMillis, Supplier<SelectedVariant> variant) {}
-
-    /** Reports {@link RequestRecord#isCollapsed}. */
-    default void collapsed() {}
+            long freshMillis,
+            long lifetimeMillis,
+            long staleMillis,
+            Supplier<SelectedVariant> variant) {}
 
     /** Sets why the cache cannot serve the request in the record. The last call counts. */
     default void missed(MissReason reason) {}

@@ -74,9 +74,9 @@ public interface RequestRecord {
         return 0;
     }
 
-    /** Returns whether it has shared a fill that another request started. */
-    default boolean isCollapsed() {
-        return false;
+    /** Returns the last part of these times, in which a request starts a validation. */
+    default long staleMillis() {
+        return 0;
     }
 
     /** Returns the variant that was served. It costs a lookup in the slab. */

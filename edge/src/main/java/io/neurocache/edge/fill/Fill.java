@@ -10,6 +10,7 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -121,6 +122,9 @@ final class Fill implements OriginListener {
 
     /** Whether the response has been received completely. */
     private boolean isComplete;
+
+    /** Whether the observer knows of its request to the origin. */
+    private boolean isReported;
 
     private @Nullable Future<?> deadline;
     private @Nullable UpstreamCall call;
@@ -419,6 +423,7 @@ final class Fill implements OriginListener {
             Storability.Store upload = Storability.ofUpload(head, responseTimes);
             store(head, upload, StoredHead.Provenance.UPLOAD, bodyLength);
         } else if (head.status() == 304 && stale != null) {
+            reportForwarded(true);
             try (Validation.Validated validated = stale.notModified(head, responseTimes)) {
                 close(
                         validated == null
@@ -430,12 +435,27 @@ final class Fill implements OriginListener {
         } else {
             switch (Storability.decide(
                     request.head(), head, responseTimes, request.storePolicy())) {
-                case Storability.Store store ->
-                        store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
+                case Storability.Store store -> {
+                    reportForwarded(true);
+                    store(head, store, StoredHead.Provenance.ORIGIN, bodyLength);
+                }
                 case Storability.DoNotStore(Storability.Reason reason) ->
                         relay(head, bodyLength, reason);
             }
         }
+    }
+
+    private void reportForwarded(boolean isCacheable) {
+        Route route = request.client().route();
+        if (!isReported && route != null && call != null && peerInfo() == null && !isPrefetch()) {
+            long tookMillis = Math.max(0, shared.clock().millis() - startMillis);
+            shared.observer().forwarded(request.key(), route, tookMillis, isCacheable);
+        }
+        isReported = true;
+    }
+
+    private boolean isPrefetch() {
+        return request.client().visitor().isPrefetching(request.head());
     }
 
     private @Nullable PeerResponseInfo peerInfo() {
@@ -605,7 +625,7 @@ final class Fill implements OriginListener {
 
     /** Stops requests for the key from collapsing. What a prefetch got says nothing about them. */
     private void markUncacheable(int status) {
-        if (!request.client().visitor().isPrefetching(request.head())) {
+        if (!isPrefetch()) {
             shared.uncacheable().add(request.key(), status, shared.clock().nanoTime());
         }
     }
@@ -676,6 +696,7 @@ final class Fill implements OriginListener {
             return;
         }
         state = State.CLOSED;
+        reportForwarded(false);
         if (deadline != null) {
             deadline.cancel(false);
         }

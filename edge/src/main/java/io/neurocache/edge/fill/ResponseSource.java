@@ -10,20 +10,18 @@ import org.jspecify.annotations.Nullable;
  * @param detail for {@code Cache-Status}; may be empty
  * @param peer the ID of the edge that sent it, or {@link CacheObserver.FillInfo#ORIGIN}
  * @param address that of the edge or origin, as {@code host:port}
- * @param isCollapsed whether that edge has shared a fill that another request started
  */
-public record ResponseSource(String detail, int peer, String address, boolean isCollapsed) {
+public record ResponseSource(String detail, int peer, String address) {
     private static final String FROM_CACHE = "peer-";
 
     /** Returns the source of a response with this peer field; null for one from the origin. */
     static ResponseSource of(@Nullable PeerResponseInfo info, String address) {
         return info == null
-                ? new ResponseSource("", CacheObserver.FillInfo.ORIGIN, address, false)
+                ? new ResponseSource("", CacheObserver.FillInfo.ORIGIN, address)
                 : new ResponseSource(
                         (info.isFetched() ? "fill-" : FROM_CACHE) + info.member(),
                         info.member(),
-                        address,
-                        info.isCollapsed());
+                        address);
     }
 
     /** Returns whether another edge had it in its cache. */

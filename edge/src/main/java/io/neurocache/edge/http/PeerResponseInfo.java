@@ -15,24 +15,18 @@ import org.jspecify.annotations.Nullable;
  *     #NOW} if this very request caused the fetch
  * @param isFetched whether the object was fetched from an origin, by this request or one that it
  *     was collapsed with
- * @param isCollapsed whether another request had caused that fetch
  * @param isUpload whether a client uploaded the object, so that no origin has it
  * @param checksum the CRC-32C that the whole body had when it was first stored, also in a 206. If
  *     the body is still arriving, the field is repeated with it in the trailers
  */
 public record PeerResponseInfo(
-        int member,
-        long asOfIndex,
-        boolean isFetched,
-        boolean isCollapsed,
-        boolean isUpload,
-        OptionalInt checksum) {
+        int member, long asOfIndex, boolean isFetched, boolean isUpload, OptionalInt checksum) {
     /** Represents the current index. */
     public static final long NOW = -1;
 
     /** Returns the field for a response that an edge passes on from its origin. */
     public static PeerResponseInfo relayedBy(int member) {
-        return new PeerResponseInfo(member, NOW, true, false, false, OptionalInt.empty());
+        return new PeerResponseInfo(member, NOW, true, false, OptionalInt.empty());
     }
 
     /** Parses the field of a response; null if it is absent or not valid. */
@@ -55,7 +49,6 @@ public record PeerResponseInfo(
                 (int) member,
                 asOfIndex,
                 StructuredDictionary.TRUE.equals(members.get("fetched")),
-                StructuredDictionary.TRUE.equals(members.get("collapsed")),
                 StructuredDictionary.TRUE.equals(members.get("upload")),
                 members.get("crc") instanceof IntegerItem(long crc)
                         ? OptionalInt.of((int) crc)
@@ -67,7 +60,6 @@ public record PeerResponseInfo(
                 + member
                 + (asOfIndex == NOW ? "" : ", born=" + asOfIndex)
                 + (isFetched ? ", fetched" : "")
-                + (isCollapsed ? ", collapsed" : "")
                 + (isUpload ? ", upload" : "")
                 + (checksum.isPresent()
                         ? ", crc=" + Integer.toUnsignedString(checksum.getAsInt())

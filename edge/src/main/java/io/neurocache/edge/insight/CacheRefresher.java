@@ -34,9 +34,15 @@ public interface CacheRefresher {
      *     if a peer's cache served it, and {@link Outcome#HIT} if it sent no request
      * @param freshMillis for how long requests will not wait
      * @param lifetimeMillis the same for a new response; 0 if the refresh has failed
+     * @param staleMillis the last part of these times, in which a request starts a validation
      * @param variant the {@linkplain SelectedVariant#id variant} that it got
      */
-    record Result(Outcome source, long freshMillis, long lifetimeMillis, long variant) {}
+    record Result(
+            Outcome source,
+            long freshMillis,
+            long lifetimeMillis,
+            long staleMillis,
+            long variant) {}
 
     /** Returns the hash that the slab has for a key. */
     long keyHash(String key);

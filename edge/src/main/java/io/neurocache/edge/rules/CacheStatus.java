@@ -5,11 +5,6 @@ import io.neurocache.edge.http.Tokens;
 
 /** How this cache handled a request, for the response field Cache-Status (RFC 9211). Immutable. */
 public sealed interface CacheStatus {
-    /** Returns whether the request has shared the fill of another one. */
-    default boolean isCollapsed() {
-        return this instanceof Forwarded forwarded && forwarded.sharing() == Sharing.COLLAPSED;
-    }
-
     String NAME = "Cache-Status";
 
     /** There is no status from the upstream. */

@@ -93,7 +93,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private String key = "";
     private long freshMillis;
     private long lifetimeMillis;
-    private boolean isCollapsed;
+    private long staleMillis;
     private Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
     private @Nullable Listener listener;
     private long heldBytes;
@@ -339,7 +339,9 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
-    public final void selected(long fresh, long lifetime, Supplier<SelectedVariant> served) {
+    public final void selected(
+            long fresh, long lifetime, long stale, Supplier<SelectedVariant> served) {
+        staleMillis = stale;
         variant = served;
         freshMillis = fresh;
         lifetimeMillis = lifetime;
@@ -466,13 +468,8 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
-    public final void collapsed() {
-        isCollapsed = true;
-    }
-
-    @Override
-    public final boolean isCollapsed() {
-        return isCollapsed;
+    public final long staleMillis() {
+        return staleMillis;
     }
 
     @Override

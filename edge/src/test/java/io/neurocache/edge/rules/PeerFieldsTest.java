@@ -47,12 +47,7 @@ class PeerFieldsTest {
     @Test
     void responseFieldsSurviveARoundTrip() {
         PeerResponseInfo now = PeerResponseInfo.relayedBy(1);
-        PeerResponseInfo shared =
-                new PeerResponseInfo(3, 7, true, true, false, OptionalInt.empty());
-        assertEquals("member=3, born=7, fetched, collapsed", shared.fieldValue());
-        assertEquals(
-                shared, PeerResponseInfo.of(Fields.of(PeerRequestInfo.NAME, shared.fieldValue())));
-        PeerResponseInfo put = new PeerResponseInfo(3, 0, false, false, true, OptionalInt.of(-1));
+        PeerResponseInfo put = new PeerResponseInfo(3, 0, false, true, OptionalInt.of(-1));
         assertEquals("member=1, fetched", now.fieldValue());
         assertEquals("member=3, born=0, upload, crc=4294967295", put.fieldValue());
         assertEquals(now, PeerResponseInfo.of(field(now.fieldValue())));

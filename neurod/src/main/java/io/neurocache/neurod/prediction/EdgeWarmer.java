@@ -110,6 +110,9 @@ final class EdgeWarmer implements WarmedCache {
             requests.allowWakeUp();
         }
         endFetches(nanos);
+        if (requests.takeLostCount()) {
+            warmer.lostCount(nanos / NANOS);
+        }
         if (requests.takePurgedMany()) {
             warmer.purgedMany(nanos / NANOS);
         }
@@ -125,7 +128,7 @@ final class EdgeWarmer implements WarmedCache {
             count(event);
             return;
         }
-        endFetches(event.nanos);
+        endFetches(event.nanos - 1);
         double now = event.nanos / NANOS;
         switch (event.kind) {
             case MISSED -> warmer.requested(request(event), now);
@@ -137,6 +140,12 @@ final class EdgeWarmer implements WarmedCache {
                 }
                 warmer.served(request, response(event, request.isCrawler()), now);
             }
+            case FORWARDED ->
+                    warmer.forwarded(
+                            event.key,
+                            originName(Objects.requireNonNull(event.route)),
+                            event.isCacheable,
+                            now - event.waitedNanos / NANOS);
             case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
             case PURGED ->
@@ -148,7 +157,7 @@ final class EdgeWarmer implements WarmedCache {
         listener.served(event.key, event.outcome == Outcome.HIT || event.outcome == Outcome.STALE);
     }
 
-    /** Reports the fetches that ended before a time, so that the warmer gets events in order. */
+    /** Reports the fetches that ended up to a time, so that the warmer gets events in order. */
     private void endFetches(long nanos) {
         while (!ended.isEmpty() && ended.element().nanos - nanos <= 0) {
             Fetched fetch = ended.remove();
@@ -158,6 +167,7 @@ final class EdgeWarmer implements WarmedCache {
                             source(fetch.result.source()),
                             fetch.result.freshMillis() / MILLIS,
                             fetch.result.lifetimeMillis() / MILLIS,
+                            fetch.result.staleMillis() / MILLIS,
                             (fetch.nanos - fetch.startNanos) / NANOS,
                             fetch.result.variant());
             warmer.fetched(fetch.key, response, fetch.nanos / NANOS);
@@ -218,15 +228,11 @@ final class EdgeWarmer implements WarmedCache {
         Source source =
                 acceptsStale && event.outcome == Outcome.HIT ? Source.STALE : source(event.outcome);
         boolean mayPrefetch = event.route != null && event.route.mayPrefetch();
-        if (source == Source.ORIGIN && event.isCollapsed) {
-            source = Source.COLLAPSED;
-        }
-        // A stale response is being validated in the background.
-        long freshMillis = source == Source.STALE ? event.lifetimeMillis : event.freshMillis;
         return new Response(
                 source,
-                freshMillis / MILLIS,
+                event.freshMillis / MILLIS,
                 mayPrefetch ? event.lifetimeMillis / MILLIS : 0,
+                event.staleMillis / MILLIS,
                 event.waitedNanos / NANOS,
                 event.variant);
     }

@@ -40,6 +40,8 @@ final class EventRing {
         SERVED,
         /** The origin has responded to a visitor's request with a server error. */
         FAILED,
+        /** The edge has sent a request to the origin that was no prefetch. */
+        FORWARDED,
         /** A hit that is not in the sample; only the key is set. */
         COUNTED,
         /** A peer has refreshed an object through this edge; only the key is set. */
@@ -62,9 +64,10 @@ final class EventRing {
 
         boolean hasReferrer;
         Outcome outcome = Outcome.HIT;
-        boolean isCollapsed;
+        boolean isCacheable;
         long freshMillis;
         long lifetimeMillis;
+        long staleMillis;
         long variant;
         long waitedNanos;
 

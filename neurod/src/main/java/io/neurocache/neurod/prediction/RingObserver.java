@@ -9,8 +9,8 @@ import io.neurocache.edge.exchange.SelectedVariant;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.insight.CacheObserver;
+import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;
@@ -56,6 +56,7 @@ public final class RingObserver implements CacheObserver {
     private final LongSupplier clock;
     private final AtomicInteger wakeUps = new AtomicInteger(MAX_WAKE_UPS);
     private final AtomicBoolean hasPurgedMany = new AtomicBoolean();
+    private final AtomicBoolean hasLostCount = new AtomicBoolean();
 
     private final AtomicInteger moreEvents = new AtomicInteger();
 
@@ -99,6 +100,19 @@ public final class RingObserver implements CacheObserver {
         if (event != null) {
             describe(event, route, request.fields(), visitor);
             publish(event, isWatched(event));
+        }
+    }
+
+    @Override
+    public void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {
+        Event event = claim(Kind.FORWARDED, key);
+        if (event != null) {
+            event.route = route;
+            event.waitedNanos = TimeUnit.MILLISECONDS.toNanos(tookMillis);
+            event.isCacheable = isCacheable;
+            publish(event, false);
+        } else if (key.length() <= Request.MAX_KEY_CHARS) {
+            hasLostCount.set(true);
         }
     }
 
@@ -150,7 +164,7 @@ public final class RingObserver implements CacheObserver {
             event.kind = Kind.COUNTED;
         } else {
             describe(event, route, response.request().fields(), response.visitor());
-            event.isCollapsed = response.isCollapsed();
+            event.staleMillis = response.staleMillis();
             event.freshMillis = response.freshMillis();
             SelectedVariant variant = response.variant();
             event.variant = variant.id();
@@ -162,8 +176,8 @@ public final class RingObserver implements CacheObserver {
 
     /** Such a request would not have reached the origin, so its hit has saved nothing. */
     private static boolean neverWaits(RequestRecord response) {
-        return response.request().fields().all("Cache-Control").stream()
-                .anyMatch(value -> Tokens.lower(value).contains("only-if-cached"));
+        CacheControl.Request directives = CacheControl.ofRequest(response.request().fields());
+        return directives.onlyIfCached() || directives.maxStale() != CacheControl.ABSENT;
     }
 
     private boolean isSampled(Event event, RequestRecord response) {
@@ -283,6 +297,11 @@ public final class RingObserver implements CacheObserver {
     /** Returns whether {@link #purgedMany} was called since the last time. */
     boolean takePurgedMany() {
         return hasPurgedMany.getAndSet(false);
+    }
+
+    /** Returns whether a request to an origin did not fit into the ring since the last time. */
+    boolean takeLostCount() {
+        return hasLostCount.getAndSet(false);
     }
 
     /** Returns whether there has ever been an event. Safe from any thread. */

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * never been warmed. Comparing the two for each request yields the waits that were saved, and the
  * requests that were extra.
  *
- * <p>It follows one variant. Only that is refreshed, and only its hits can earn. Requests that earn
- * are at least a lifetime apart for each variant. A cache without warming misses at the first
- * chance after each lifetime, so it has at least as many misses, whatever clients send.
+ * <p>It follows one variant. Only that is refreshed, and only its hits can earn. The requests that
+ * earn, hits or {@linkplain #forwarded forwarded} ones, are at least a freshness lifetime apart. No
+ * response is fresh for two of them, so a cache without warming sends at least as many to the
+ * origin. A forwarded request that comes sooner is extra, and earns nothing.
  */
 final class KnownObject {
     /** This object, and its entries in the table and among the timers. */
@@ -54,13 +55,18 @@ final class KnownObject {
     private boolean isShared;
     private double wait;
 
-    /** When the origin last responded. Requests that arrived before then were collapsed. */
-    private double respondedAt = Double.NEGATIVE_INFINITY;
+    /** The last part of its lifetime, in which a request starts a validation. */
+    private double stale;
 
-    /** The same for all other variants. */
-    private double othersRespondedAt = Double.NEGATIVE_INFINITY;
+    /** The freshness lifetime that visitors get. An origin may send prefetches another one. */
+    private double coldLifetime;
 
-    /** Whether it would expire at {@link #coldExpires} without warming, or at the same time. */
+    /** When a request has earned that may have renewed it. The next response shows whether. */
+    private double forwardedAt = Double.NEGATIVE_INFINITY;
+
+    /**
+     * Whether it would become stale at {@link #coldExpires} without warming, or at the same time.
+     */
     private boolean isWarmed;
 
     /**
@@ -78,7 +84,6 @@ final class KnownObject {
         final double worth;
         private final double start;
         private boolean wasWarmed;
-        private boolean hasVisitorWaited;
 
         private Fetch(Reason reason, double worth, double start) {
             this.reason = reason;
@@ -120,39 +125,91 @@ final class KnownObject {
         return Math.clamp(ratio, 1 / MAX_SLOWNESS, MAX_SLOWNESS);
     }
 
+    /** Returns from when a request for it is forwarded. */
+    private double staleAt() {
+        return expires - stale;
+    }
+
+    /** Accounts for a request to the origin for any of its variants, other than its fetch. */
+    void forwarded(double sentAt, boolean isCacheable, double budget, double now) {
+        boolean isStale = sentAt >= staleAt() - Warmer.TOLERANCE_SECONDS;
+        if (isWarmed && isStale && sentAt < coldExpires) {
+            origin.spend();
+        } else if (isCacheable) {
+            origin.earn(budget, now);
+            origin.spend();
+            isWarmed &= !isStale;
+            forwardedAt = sentAt;
+            reserve(now);
+        }
+    }
+
     /** Accounts for the response to a visitor. */
     void served(long client, Response response, double budget, double now) {
         isShared |= client != firstClient;
+        if (response.source() == Source.ORIGIN) {
+            origin.waited(response.waitedSeconds());
+        }
         if (response.variant() != variant) {
             if (!prefers(response, now)) {
-                servedOther(response, budget, now);
+                waitedAnyway(response);
                 return;
             }
             follow(response.variant(), now);
         }
-        lifetime = response.lifetimeSeconds();
-        if (lifetime == 0) {
+        if (response.lifetimeSeconds() == 0) {
             // Without a lifetime, nothing shows when it would expire.
             abandon(now);
         }
-        Source source = response.source();
-        // A request that joins a refresh gets what that gets from a peer.
-        if (source == Source.CACHE
-                || source == Source.ORIGIN
-                || source == Source.COLLAPSED
-                || (source == Source.PEER && fetch != null && !isLost)) {
-            compare(response, budget, now);
+        double arrival = now - response.waitedSeconds();
+        boolean hadExpired = arrival >= expires;
+        update(response, now);
+        if (isWarmed && isFromWarming(response.source())) {
+            compare(response, arrival, budget, now);
+        } else if (isWarmed
+                && response.source() == Source.ORIGIN
+                && hadExpired
+                && arrival < coldExpires) {
+            // Without warming, it would have been a hit.
+            measure(response.waitedSeconds());
         } else {
-            // Without warming, it might not have needed this validation.
-            if (source == Source.STALE && isWarmed) {
-                origin.spend();
-            }
             isWarmed = false;
+            coldLifetime = lifetime - stale;
+            waitedAnyway(response);
+            if (response.source() == Source.ORIGIN) {
+                measure(response.waitedSeconds());
+            }
         }
         isLost &= fetch != null;
         unusedFetches = 0;
-        expires = now + response.freshSeconds();
         reserve(now);
+    }
+
+    /** Returns whether a visitor has got what a fetch has stored, or has joined the fetch. */
+    private boolean isFromWarming(Source source) {
+        return switch (source) {
+            case CACHE, STALE -> true;
+            case ORIGIN -> fetch != null;
+            case PEER -> fetch != null && !isLost;
+            case UNCACHEABLE -> false;
+        };
+    }
+
+    /** Takes over the times of the response that is stored now. */
+    private void update(Response response, double now) {
+        double until = now + response.freshSeconds();
+        if (forwardedAt > Double.NEGATIVE_INFINITY
+                && Math.abs(until - expires) > Warmer.TOLERANCE_SECONDS) {
+            if (isWarmed && forwardedAt < coldExpires) {
+                // The request may have asked for a younger response than the warmed one.
+                origin.forfeit();
+            }
+            coldExpires = Math.max(coldExpires, forwardedAt + lifetime - stale);
+        }
+        forwardedAt = Double.NEGATIVE_INFINITY;
+        lifetime = response.lifetimeSeconds();
+        stale = response.staleSeconds();
+        expires = until;
     }
 
     /** Returns whether to follow the variant of a response instead. */
@@ -164,22 +221,12 @@ final class KnownObject {
     private void follow(long other, double now) {
         abandon(now);
         variant = other;
-        respondedAt = Math.max(respondedAt, othersRespondedAt);
-        othersRespondedAt = respondedAt;
+        forwardedAt = Double.NEGATIVE_INFINITY;
     }
 
-    /** Accounts for a variant that fares as it would without warming. */
-    private void servedOther(Response response, double budget, double now) {
-        if (response.source() != Source.ORIGIN) {
-            return;
-        }
-        double waited = response.waitedSeconds();
-        origin.waited(waited);
-        origin.wouldHaveWaited(waited);
-        if (now - waited >= othersRespondedAt) {
-            othersRespondedAt = now;
-            origin.earn(budget, now);
-            origin.spend();
+    private void waitedAnyway(Response response) {
+        if (response.source() == Source.ORIGIN) {
+            origin.wouldHaveWaited(response.waitedSeconds());
         }
     }
 
@@ -195,46 +242,23 @@ final class KnownObject {
         reserve(now);
     }
 
-    private void compare(Response response, double budget, double now) {
-        double waited = response.waitedSeconds();
-        double arrival = now - waited;
-        boolean isMiss =
-                response.source() == Source.ORIGIN || response.source() == Source.COLLAPSED;
-        boolean isCollapsed =
-                response.source() == Source.COLLAPSED
-                        || (isMiss && (fetch != null || arrival < respondedAt));
-        boolean reachedOrigin = isMiss && !isCollapsed;
-        // A miss before the expiry was evicted or purged, which warming does not change.
-        boolean wouldReachOrigin =
-                isWarmed
-                        ? arrival >= coldExpires || (reachedOrigin && arrival < expires)
-                        : reachedOrigin;
-        if (wouldReachOrigin) {
+    private void compare(Response response, double arrival, double budget, double now) {
+        if (arrival >= coldExpires + stale) {
+            origin.wouldHaveWaited(Math.max(response.waitedSeconds(), waitSeconds()));
+        } else {
+            waitedAnyway(response);
+        }
+        if (arrival >= coldExpires) {
             origin.earn(budget, now);
-            origin.wouldHaveWaited(reachedOrigin ? waited : Math.max(waited, waitSeconds()));
             // So one stored response earns at most once.
-            coldExpires = Math.max(arrival + lifetime, now + response.freshSeconds());
-            isWarmed &= !reachedOrigin;
-        } else if (isCollapsed) {
-            origin.wouldHaveWaited(waited);
+            coldExpires = Math.max(arrival + Math.max(coldLifetime, lifetime - stale), staleAt());
         }
-        if (unusedFetches > 0 && !reachedOrigin) {
+        if (unusedFetches > 0) {
             origin.used();
-        }
-        if (isMiss) {
-            origin.waited(waited);
-            if (fetch != null) {
-                fetch.hasVisitorWaited = true;
-            }
-        }
-        if (reachedOrigin) {
-            origin.spend();
-            responded(waited, now);
         }
     }
 
-    private void responded(double waited, double now) {
-        respondedAt = now;
+    private void measure(double waited) {
         wait = waitSeconds() + (waited - waitSeconds()) * SMOOTHING;
     }
 
@@ -270,7 +294,7 @@ final class KnownObject {
     private void warm() {
         if (!isWarmed) {
             isWarmed = true;
-            coldExpires = expires;
+            coldExpires = staleAt();
         }
         if (fetch != null) {
             fetch.wasWarmed = true;
@@ -285,21 +309,18 @@ final class KnownObject {
         Source source = response.source();
         if (source == Source.ORIGIN || source == Source.UNCACHEABLE) {
             origin.spend();
-            responded(response.waitedSeconds(), now);
-        } else if (ended.hasVisitorWaited && source == Source.CACHE) {
-            // The visitor was first, and its request was taken for a collapsed one.
-            origin.spend();
+            measure(response.waitedSeconds());
         } else if (source == Source.CACHE) {
             isWarmed &= ended.wasWarmed;
         }
         isWarmed &= !isLost || source == Source.ORIGIN;
-        isLost = false;
-        lifetime = response.lifetimeSeconds();
         if (response.freshSeconds() > 0) {
             if (response.variant() != variant) {
                 follow(response.variant(), now);
             }
-            expires = now + response.freshSeconds();
+            update(response, now);
+        } else {
+            lifetime = response.lifetimeSeconds();
         }
         reserve(now);
     }
@@ -317,7 +338,7 @@ final class KnownObject {
      * miss in between is an extra request, and nothing can reject it.
      */
     void reserve(double now) {
-        double freshUntil = fetch == null ? expires : fetch.start + lifetime;
+        double freshUntil = (fetch == null ? expires : fetch.start + lifetime) - stale;
         boolean isNeeded = isWarmed && coldExpires > Math.max(freshUntil, now);
         if (isNeeded != hasReserve) {
             hasReserve = isNeeded;

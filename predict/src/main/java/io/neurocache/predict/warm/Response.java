@@ -6,6 +6,7 @@ package io.neurocache.predict.warm;
  * @param freshSeconds for how long the cache serves it from now on without a wait; 0 if it is not
  *     stored
  * @param lifetimeSeconds the same right after a refresh; 0 if it must not be refreshed
+ * @param staleSeconds the last part of these times, in which a request starts a validation
  * @param waitedSeconds the time since the request arrived or the fetch started
  * @param variant distinguishes the responses that are stored under one key
  */
@@ -13,12 +14,13 @@ public record Response(
         Source source,
         double freshSeconds,
         double lifetimeSeconds,
+        double staleSeconds,
         double waitedSeconds,
         long variant) {
-    /** Creates the response for a key without variants. */
+    /** Creates the response for a key without variants that is never served stale. */
     public Response(
             Source source, double freshSeconds, double lifetimeSeconds, double waitedSeconds) {
-        this(source, freshSeconds, lifetimeSeconds, waitedSeconds, 0);
+        this(source, freshSeconds, lifetimeSeconds, 0, waitedSeconds, 0);
     }
 
     /** Where a response came from. */
@@ -31,8 +33,6 @@ public record Response(
         PEER,
         /** From the origin, also with 304 and through another node. */
         ORIGIN,
-        /** The same, but another request or a fetch had asked for it. */
-        COLLAPSED,
         /** From the origin, and not for the cache. Warming cannot avoid such a wait. */
         UNCACHEABLE
     }

@@ -40,9 +40,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>The budget</h2>
  *
- * A refresh that a visitor uses replaces a miss, and is no extra request. To know the extra ones,
- * each {@link KnownObject} also tracks how it would fare without warming. {@link OriginBudget} sets
- * the price and the hard limit from the difference.
+ * A refresh that a visitor uses replaces a miss, and is no extra request. So {@link OriginBudget}
+ * compares two counts: every request that the origin gets, and those that it provably would have
+ * got without warming, which each {@link KnownObject} finds. Their difference sets the price and
+ * the hard limit.
  *
  * <p>Nodes need not coordinate. Each earns from the requests that it would have sent to the origin,
  * and pays for those that it causes, so the sum keeps the budget. A refresh that another node
@@ -74,7 +75,7 @@ public final class Warmer {
     private static final double MIN_LIFETIME_SECONDS = 1;
 
     /** Expiries that differ by less are the same one, measured twice. */
-    private static final double TOLERANCE_SECONDS = .05;
+    static final double TOLERANCE_SECONDS = .05;
 
     /** The files of a page are requested within this time. */
     private static final double VIEW_SECONDS = 10;
@@ -253,6 +254,34 @@ public final class Warmer {
         }
     }
 
+    /**
+     * Counts a request that the cache has sent to an origin, other than a {@link
+     * WarmedCache#fetch}. Must be called for each of them, before {@link #served} for those who
+     * have waited for it.
+     *
+     * @param isCacheable whether the response may be stored
+     * @param sentAt the time at which it was sent
+     */
+    public void forwarded(String key, String originName, boolean isCacheable, double sentAt) {
+        setTime(sentAt);
+        KnownObject object = objects.get(key);
+        if (object != null && object.origin.name.equals(originName)) {
+            object.forwarded(sentAt, isCacheable, budget, now);
+        } else if (isCacheable) {
+            OriginBudget origin = origin(originName);
+            if (origin != null) {
+                origin.earn(budget, now);
+                origin.spend();
+            }
+        }
+    }
+
+    /** Records that a call of {@link #forwarded} is missing, and assumes the worst about it. */
+    public void lostCount(double time) {
+        setTime(time);
+        objects.values().forEach(object -> object.abandon(now));
+    }
+
     /** Records that the origin has responded to a visitor's request with a server error. */
     public void failed(Request request) {
         OriginBudget origin = origins.get(request.origin());
@@ -265,10 +294,7 @@ public final class Warmer {
     private @Nullable KnownObject track(Request request) {
         KnownObject object = objects.get(request.key());
         if (object == null || !object.origin.name.equals(request.origin())) {
-            OriginBudget origin =
-                    origins.size() < MAX_ORIGINS
-                            ? origins.computeIfAbsent(request.origin(), OriginBudget::new)
-                            : origins.get(request.origin());
+            OriginBudget origin = origin(request.origin());
             if (origin == null || request.key().length() > Request.MAX_KEY_CHARS) {
                 return null;
             }
@@ -280,6 +306,13 @@ public final class Warmer {
         }
         objects.putLast(object.key, object);
         return object;
+    }
+
+    /** Returns the account of an origin; null if there are too many. */
+    private @Nullable OriginBudget origin(String name) {
+        return origins.size() < MAX_ORIGINS
+                ? origins.computeIfAbsent(name, OriginBudget::new)
+                : origins.get(name);
     }
 
     private void drop(KnownObject object) {

@@ -144,9 +144,13 @@ final class SimulatedCluster {
                 return true;
             }
             double start = now;
+            boolean isFirst = !isFilling(key);
             at(
                     fill(key, variant),
                     () -> {
+                        if (isFirst) {
+                            warmer.forwarded(request.key(), request.origin(), !isOriginDown, start);
+                        }
                         if (!isOriginDown) {
                             warmer.served(
                                     request, response(Source.ORIGIN, key, variant, start), now);
@@ -163,7 +167,7 @@ final class SimulatedCluster {
 
         private Response response(Source source, String key, long variant, double start) {
             double refreshed = isRouteOff ? 0 : Math.max(0, lifetime(variant));
-            return new Response(source, fresh(key), refreshed, now - start, variant);
+            return new Response(source, fresh(key), refreshed, 0, now - start, variant);
         }
 
         private boolean isFilling(String key) {

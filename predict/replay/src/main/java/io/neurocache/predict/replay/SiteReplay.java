@@ -250,6 +250,9 @@ final class SiteReplay implements WarmedCache, Closeable {
                 miss == null
                         ? Source.CACHE
                         : miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN;
+        if (miss != null) {
+            warmer.forwarded(request.key(), request.origin(), source == Source.ORIGIN, now);
+        }
         warmer.served(request, response(key, source), now);
         return miss;
     }

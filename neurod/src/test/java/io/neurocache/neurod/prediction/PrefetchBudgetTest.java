@@ -1,0 +1,269 @@
+package io.neurocache.neurod.prediction;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.util.concurrent.FastThreadLocal;
+import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.coherence.Purge;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.insight.CacheObserver;
+import io.neurocache.edge.insight.EvictionListener;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Purges;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.warm.WarmedCache.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Sends the same requests to a real edge that warms and to one that does not, and counts at their
+ * origins. {@code -Dbudget.sites=N} tries more sites for each kind of request.
+ */
+class PrefetchBudgetTest {
+    private static final double BUDGET = .25;
+    private static final Duration STEP = Duration.ofMillis(250);
+    private static final int STEPS = 160;
+    private static final int OBJECTS = 3;
+    private static final int MAX_CONNECTIONS = 80;
+
+    @TempDir Path folder;
+
+    /** What a site gets besides plain GET requests. */
+    private enum Oddity {
+        NONE,
+        HEAD,
+        CLIENT_LEAVES,
+        CRAWLER("User-Agent", "Googlebot"),
+        ONLY_IF_CACHED("Cache-Control", "only-if-cached"),
+        MAX_STALE("Cache-Control", "max-stale"),
+        MAX_AGE("Cache-Control", "max-age=1"),
+        RELOAD("Cache-Control", "no-cache"),
+        RANGE("Range", "bytes=0-0"),
+        OTHER_VARIANT("Accept-Language", "de"),
+        POST,
+        PURGE,
+        /** The origin gives prefetches a shorter lifetime. */
+        SHORT_PREFETCHES,
+        /** So many hits that the others are only sampled. */
+        FLOOD;
+
+        private final List<String> fields;
+
+        Oddity(String... fields) {
+            this.fields = List.of(fields);
+        }
+    }
+
+    /**
+     * A site and its visitors. They come in bursts, as the hardest case for the budget: a burst has
+     * one miss without warming, and may span the expiry of a refreshed response.
+     *
+     * @param oddPercent the share of odd requests
+     */
+    private record Plan(
+            Oddity oddity,
+            long seed,
+            int maxAge,
+            int stale,
+            int delayMillis,
+            int burstSteps,
+            int periodSteps,
+            int oddPercent) {
+        static Plan of(Oddity oddity, long seed) {
+            SplittableRandom random = new SplittableRandom(seed * 100 + oddity.ordinal());
+            int maxAge = random.nextInt(1, 4);
+            int burst = random.nextInt(2, 4 * maxAge + 1);
+            return new Plan(
+                    oddity,
+                    seed,
+                    maxAge,
+                    random.nextInt(maxAge + 1),
+                    random.nextInt(3) * 170,
+                    burst,
+                    burst + random.nextInt(8 * maxAge),
+                    10 + 40 * random.nextInt(3));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void originGetsNoMoreThanTheBudgetAllows(Oddity oddity) throws IOException {
+        int wanted = Integer.getInteger("budget.sites", 1);
+        int checked = 0;
+        for (int seed = 0; checked < wanted; seed++) {
+            assertTrue(seed < 10 * wanted, "hardly any site prefetches");
+            Plan plan = Plan.of(oddity, seed);
+            List<Conversation.Request> with = originRequests(plan, BUDGET);
+            if (with.stream().anyMatch(each -> each.field("Sec-Purpose") != null)) {
+                checked++;
+                int without = originRequests(plan, 0).size();
+                // One request for each object may turn out to be extra before it can be repaid.
+                assertTrue(
+                        with.size() <= without * (1 + BUDGET) + OBJECTS,
+                        with.size() + " requests instead of " + without + " for " + plan);
+            }
+        }
+    }
+
+    private List<Conversation.Request> originRequests(Plan plan, double budget) throws IOException {
+        try (Site site = new Site(plan, budget, Files.createTempDirectory(folder, "edge"))) {
+            site.run();
+            return site.origin.requests().stream()
+                    .filter(each -> !each.method().equals("POST"))
+                    .toList();
+        }
+    }
+
+    /** An edge with its warmer and its origin. */
+    private static final class Site implements PredictionListener, AutoCloseable {
+        private final Plan plan;
+        private final double budget;
+        private final SplittableRandom random;
+        private final RingObserver requests = new RingObserver(CacheObserver.NONE, this::nanos);
+        private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
+        private final List<Call> calls = new ArrayList<>();
+        private final VirtualEdge rig;
+        private final EdgeWarmer warmer;
+
+        Site(Plan plan, double budget, Path folder) throws IOException {
+            this.plan = plan;
+            this.budget = budget;
+            random = new SplittableRandom(plan.seed);
+            Rule rule =
+                    Rules.of(Glob.of("**"), List.of(origin.address()))
+                            .with(RouteKey.STALE_FOR_CRAWLERS, Duration.ofHours(1));
+            rig =
+                    VirtualEdge.startObserved(
+                            folder,
+                            new Routes(List.of(rule), List.of(AddressRange.parse("127.0.0.1"))),
+                            new EdgeObservers(
+                                    requests,
+                                    EvictionListener.NONE,
+                                    requests::responseStarted,
+                                    ResponseListener.NONE));
+            warmer = new EdgeWarmer(rig.edge(), requests, new RateAgent(), this);
+        }
+
+        private long nanos() {
+            return Duration.between(Instant.EPOCH.plus(Duration.ofDays(20_000)), rig.now())
+                    .toNanos();
+        }
+
+        @Override
+        public void served(String key, boolean isHit) {}
+
+        @Override
+        public void prefetchStarted(String key, Reason reason, double worth) {}
+
+        private void respond(Conversation.Request request, Conversation with) throws IOException {
+            boolean isShort =
+                    plan.oddity == Oddity.SHORT_PREFETCHES && request.field("Sec-Purpose") != null;
+            int maxAge = request.target().equals("/hot") ? 3_600 : isShort ? 1 : plan.maxAge;
+            boolean isValid = request.field("If-None-Match") != null;
+            with.pause(Duration.ofMillis(plan.delayMillis));
+            with.send(
+                    FakeOrigin.lines(
+                            isValid ? "HTTP/1.1 304 Not Modified" : "HTTP/1.1 200 OK",
+                            freshness(maxAge),
+                            "Vary: Accept-Language",
+                            "ETag: \"1\"",
+                            "Content-Length: 2",
+                            "",
+                            isValid ? "" : "ok"));
+        }
+
+        /** The directives of requests only count if the lifetime is estimated. */
+        private String freshness(int seconds) {
+            Instant modified = rig.now().minusSeconds(10L * seconds);
+            return plan.oddity.fields.contains("Cache-Control")
+                    ? "Last-Modified: " + HttpDate.format(modified.toEpochMilli())
+                    : "Cache-Control: max-age="
+                            + seconds
+                            + ", stale-while-revalidate="
+                            + plan.stale;
+        }
+
+        void run() throws IOException {
+            for (int i = 0; i < 12; i++) {
+                begin("GET", "/once-" + i, List.of());
+            }
+            for (int step = 0; step < STEPS; step++) {
+                for (int i = 0;
+                        plan.oddity == Oddity.FLOOD
+                                && step % plan.periodSteps < plan.burstSteps
+                                && i < 17;
+                        i++) {
+                    begin("GET", "/hot", List.of());
+                }
+                for (int object = 0; object < OBJECTS; object++) {
+                    if (step % (plan.periodSteps + object) < plan.burstSteps) {
+                        request(
+                                "/" + object,
+                                random.nextInt(100) < plan.oddPercent ? plan.oddity : Oddity.NONE);
+                    }
+                }
+                EventRing ring = requests.startBatch();
+                if (ring != null) {
+                    warmer.runOnce(ring, budget);
+                }
+                rig.pass(STEP);
+                while (calls.size() > MAX_CONNECTIONS) {
+                    calls.removeFirst().disconnect();
+                }
+            }
+            rig.pass(Duration.ofSeconds(2));
+            calls.forEach(Call::disconnect);
+        }
+
+        private void request(String path, Oddity oddity) {
+            switch (oddity) {
+                case HEAD, POST -> begin(oddity.name(), path, List.of());
+                case CLIENT_LEAVES -> begin("GET", path, List.of()).disconnect();
+                case PURGE -> {
+                    Purge purge = Purges.key("http://127.0.0.1:8080" + path);
+                    rig.cluster().apply(purge);
+                    requests.purged(purge);
+                }
+                default -> begin("GET", path, oddity.fields);
+            }
+        }
+
+        private Call begin(String method, String path, List<String> more) {
+            List<String> fields = new ArrayList<>(more);
+            fields.addAll(List.of("X-Forwarded-For", "10.0.0." + random.nextInt(1, 250)));
+            Call call = rig.begin(method, path, "", fields.toArray(String[]::new));
+            calls.add(call);
+            rig.settle();
+            return call;
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (origin) {
+                rig.close();
+            } finally {
+                // This thread was its event loop, and would keep the whole edge in memory.
+                FastThreadLocal.removeAll();
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.neurocache.neurod.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that starts with an empty slab copies the popular objects from its peers. */
+class WarmStartSlowIT {
+    private static final String PATH = "/cache/popular";
+    private static final String RESPONSE =
+            "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 2\r\n\r\nok";
+
+    @Test
+    void firstVisitorOfAnEmptyNodeGetsAHit(@TempDir Path folder) throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(RESPONSE));
+                NeurodCluster cluster =
+                        NeurodCluster.start(
+                                folder,
+                                2,
+                                "--origins",
+                                NeurodProcess.origins(folder, origin.address()).toString(),
+                                "--prefetch-budget",
+                                "25%");
+                RaftClient client = cluster.client(Duration.ofSeconds(20))) {
+            for (int i = 0; i < 5; i++) {
+                assertEquals(200, cluster.node(0).get(PATH).statusCode());
+            }
+            cluster.await(
+                    () -> entries(client).stream().anyMatch(entry -> entry.accessCount() > 1),
+                    () -> "a popular object in " + entries(client));
+            int fetches = origin.requests().size();
+
+            assertEquals(0, cluster.node(1).stop());
+            Files.delete(folder.resolve("node-2/slab/slab.dat"));
+            NeurodProcess empty = cluster.restart(1);
+            empty.awaitReady();
+
+            empty.awaitMetric("peer_fills", 1);
+            String status = empty.get(PATH).headers().firstValue("Cache-Status").orElseThrow();
+            assertTrue(status.contains("; hit") || status.contains("; collapsed"), status);
+            assertEquals(fetches, origin.requests().size());
+        }
+    }
+
+    /** Reads the catalog within a condition. Returns an empty list if no node responds. */
+    private static List<CacheEntry> entries(RaftClient client) {
+        try {
+            return client.entries(ByteString.EMPTY, ByteString.EMPTY, 10, Consistency.LINEARIZABLE)
+                    .entries();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+}
