@@ -48,7 +48,8 @@ class PrefetchBudgetTest {
     @TempDir Path folder;
 
     /** What a site gets besides plain GET requests. */
-    private enum Oddity {
+    @SuppressWarnings("ImmutableEnumChecker") // List.of
+    enum Oddity {
         NONE,
         HEAD,
         CLIENT_LEAVES,
@@ -89,7 +90,7 @@ class PrefetchBudgetTest {
             int periodSteps,
             int oddPercent) {
         static Plan of(Oddity oddity, long seed) {
-            SplittableRandom random = new SplittableRandom(seed * 100 + oddity.ordinal());
+            SplittableRandom random = new SplittableRandom(seed + oddity.name().hashCode());
             int maxAge = random.nextInt(1, 4);
             int burst = random.nextInt(2, 4 * maxAge + 1);
             return new Plan(
