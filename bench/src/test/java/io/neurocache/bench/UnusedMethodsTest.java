@@ -59,9 +59,7 @@ class UnusedMethodsTest {
                     // The configuration reference is checked against it.
                     "Limit.description",
                     // Tests of failover and TLS plant the results of DNS lookups.
-                    "OriginPool.names",
-                    // The port of a server that was bound to port 0.
-                    "ClusterServer.address");
+                    "OriginPool.names");
 
     private static final Path PROJECT = Path.of("..");
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");

@@ -22,6 +22,9 @@ import io.neurocache.neuroctl.cluster.ClusterMembersCommand;
 import io.neurocache.neuroctl.cluster.ClusterPromoteCommand;
 import io.neurocache.neuroctl.cluster.ClusterRemoveCommand;
 import io.neurocache.neuroctl.cluster.ClusterTransferLeaderCommand;
+import io.neurocache.neuroctl.cluster.InviteCommand;
+import io.neurocache.neuroctl.cluster.JoinCommand;
+import io.neurocache.neuroctl.cluster.LeaveCommand;
 import io.neurocache.neuroctl.cluster.SnapshotRestoreCommand;
 import io.neurocache.neuroctl.cluster.SnapshotSaveCommand;
 import io.neurocache.neuroctl.command.Action;
@@ -106,6 +109,9 @@ final class Commands {
                                     EventsCommand.class,
                                     LogsCommand.class,
                                     DoctorCommand.class,
+                                    InviteCommand.class,
+                                    JoinCommand.class,
+                                    LeaveCommand.class,
                                     ClusterMembersCommand.class,
                                     ClusterAddCommand.class,
                                     ClusterDrainCommand.class,

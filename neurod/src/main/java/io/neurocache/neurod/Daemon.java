@@ -8,6 +8,7 @@ import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -43,6 +44,8 @@ import org.slf4j.LoggerFactory;
  *                stop accepting -> finish requests in flight, at most 30 s -> {@link Node#close}
  *                -> exit 0
  *                during startup: exit 0 immediately; the next start recovers as after a crash
+ *   a new identity, by a {@link io.neurocache.neurod.join.Joiner}
+ *                close the node -> {@link DataDirectory#settle} -> start another
  *   Raft fails   the same shutdown without drain-delay -> exit 1
  * </pre>
  *
@@ -59,6 +62,9 @@ public final class Daemon {
     /** Time limit for requests in flight during shutdown. */
     static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Enough for the response to {@code neuroctl join}. */
+    private static final Duration SWITCH_DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
     /** What systemd should allow for {@link Node#close}, which flushes the slab. */
     private static final Duration CLOSE_TIME = Duration.ofSeconds(60);
 
@@ -66,7 +72,6 @@ public final class Daemon {
     private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
     private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(10);
 
-    private final Settings settings;
     private final Starter starter;
     private final Clock clock;
     private final SecureRandom random;
@@ -75,6 +80,9 @@ public final class Daemon {
     /** Holds at most one request of each kind, since a pending one covers later ones. */
     private final BlockingQueue<Request> requests =
             new ArrayBlockingQueue<>(Request.values().length);
+
+    /** Read again for each new identity. */
+    private Settings settings;
 
     private volatile @Nullable String failure;
     private volatile boolean hasStarted;
@@ -103,6 +111,8 @@ public final class Daemon {
         RELOAD,
         /** Only wakes the main thread, which then applies the cluster's configuration. */
         UPDATE,
+        /** The data directory has a new identity. */
+        SWITCH,
         STOP
     }
 
@@ -154,24 +164,9 @@ public final class Daemon {
         LOG.info("starting neurod {}: {}", Version.text(), settings.describe());
         try (DataDirectory data = DataDirectory.open(settings.dataDirectory())) {
             AccessToken token = TokenFile.ensure(data.token(), random);
-            ensureSecret();
-            ServerCertificates certificates = startCertificates();
-            try (Node node = start(token, certificates, data)) {
-                Reloader reloader =
-                        new Reloader(
-                                settings,
-                                node,
-                                certificates,
-                                this::loadCertificates,
-                                () -> request(Request.UPDATE));
-                reloader.update();
-                reloader.openIfConfigured();
-                hasStarted = true;
-                announceReady(node, reloader, data);
-                systemd.ready(status(reloader));
-                serve(node, reloader);
-                stop(node);
-            }
+            do {
+                settleIdentity(data);
+            } while (runNode(token, data));
         }
         String reason = failure;
         if (reason != null) {
@@ -180,6 +175,58 @@ public final class Daemon {
                     "see the log; neurod verifies its data on the next start");
         }
         LOG.info("stopped");
+    }
+
+    /** Completes a change of the identity, also one that a crash has interrupted. */
+    private void settleIdentity(DataDirectory data) throws StartException {
+        int before = settings.id();
+        try {
+            if (settings.nodes().isEmpty() && data.settle(settings)) {
+                settings = Settings.read(settings.options());
+            }
+        } catch (ConfigException e) {
+            throw new StartException(
+                    e.errors().getFirst(), "correct it, and start neurod again", e);
+        } catch (IOException e) {
+            throw new StartException(
+                    "cannot change the identity of this node: " + DataDirectory.reason(e),
+                    "the next start continues with it",
+                    e);
+        }
+        if (settings.id() != before) {
+            Logging.start(settings.log(), settings.id());
+        }
+    }
+
+    /** Runs a node until it stops. Returns true if another one must start with a new identity. */
+    private boolean runNode(AccessToken token, DataDirectory data)
+            throws StartException, IOException, InterruptedException {
+        ensureSecret();
+        ServerCertificates certificates = startCertificates();
+        try (Node node = start(token, certificates, data)) {
+            Reloader reloader =
+                    new Reloader(
+                            settings,
+                            node,
+                            certificates,
+                            this::loadCertificates,
+                            () -> request(Request.UPDATE));
+            reloader.update();
+            reloader.openIfConfigured();
+            hasStarted = true;
+            announceReady(node, reloader, data);
+            systemd.ready(status(reloader));
+            node.joiner.start(() -> request(Request.SWITCH));
+            if (serve(node, reloader) == Request.STOP) {
+                stop(node);
+                return false;
+            }
+            LOG.info("restarting with a new identity");
+            hasStarted = false;
+            node.announceStop();
+            var _ = node.edge.drain(SWITCH_DRAIN_TIMEOUT);
+            return true;
+        }
     }
 
     /** Generates a secret if none is given. Only a start does: a reload keeps the one in use. */
@@ -241,15 +288,16 @@ public final class Daemon {
         return reloader.isOpen() ? "serving" : "waiting for the configuration of the cluster";
     }
 
-    private void serve(Node node, Reloader reloader) throws StartException, InterruptedException {
+    private Request serve(Node node, Reloader reloader)
+            throws StartException, InterruptedException {
         HeapTrim heap = new HeapTrim();
         long renewedNanos = System.nanoTime();
         long maintainedNanos = renewedNanos;
         while (true) {
             @Nullable Request request =
                     requests.poll(Reloader.WATCH_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
-            if (request == Request.STOP) {
-                return;
+            if (request == Request.STOP || request == Request.SWITCH) {
+                return request;
             }
             try {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
@@ -287,9 +335,10 @@ public final class Daemon {
             LOG.error("stopping because Raft failed: {}", reason);
         }
         LongSupplier visits = () -> node.edge.traffic().total().requests(Outcome.OF_VISITORS);
+        boolean wasServing = reason == null && !node.joiner.isWaiting();
         DrainDelay delay =
                 new DrainDelay(
-                        reason == null ? settings.drainDelay() : Duration.ZERO, visits.getAsLong());
+                        wasServing ? settings.drainDelay() : Duration.ZERO, visits.getAsLong());
         systemd.stopping(delay.atMost().plus(DRAIN_TIMEOUT).plus(CLOSE_TIME));
         node.announceStop();
         long startNanos = System.nanoTime();

@@ -7,9 +7,12 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.recovery.DataFormats;
+import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.server.VersionRange;
+import io.neurocache.raft.store.Disk;
+import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.Slab;
 import java.io.IOException;
@@ -22,12 +25,14 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The data directory of a node, locked by this process. It contains {@code VERSION} (the cluster
- * version), {@code lock} (the owner's process id), {@code token}, {@code secret}, {@code values},
- * {@code slab/}, {@code raft/}, {@code tls/} and {@code events/}.
+ * version), {@code lock} (the owner's process id), {@code token}, {@code secret}, {@code identity},
+ * {@code values}, {@code slab/}, {@code raft/}, {@code tls/} and {@code events/}.
  *
  * <p>Confined to the daemon's main thread; any thread may use the paths.
  */
@@ -133,6 +138,69 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the file with the access token for remote requests. */
     public Path token() {
         return path.resolve("token");
+    }
+
+    /**
+     * Prepares the directory for its identity. If that has a reset, deletes the data of the
+     * previous one; the reset is removed last, so that the next start repeats this after a crash. A
+     * node that should have peers but has no Raft data gets a waiting identity.
+     *
+     * @return whether the settings must be read again
+     */
+    boolean settle(Settings settings) throws IOException {
+        Identity identity = Identity.read(path).orElse(settings.join().identity());
+        if (identity.reset() == null) {
+            boolean hasPeers = settings.join().name() != null || !identity.peers().isEmpty();
+            if (identity.state() == Identity.State.WAITING) {
+                identity = hasPeers ? identity : identity.founding();
+            } else if (hasPeers && entries(raft()).isEmpty()) {
+                identity = identity.waiting();
+            }
+        }
+        Identity.Reset reset = identity.reset();
+        if (reset == null) {
+            return !identity.equals(settings.join().identity());
+        }
+        identity.write(path);
+        for (Path each : List.of(raft(), slab(), tls(), events())) {
+            deleteContent(each);
+        }
+        Files.deleteIfExists(settings.clusterOrigins());
+        version = VersionRange.OF_BUILD.min();
+        writeVersion(path, version);
+        Path secret = path.resolve(Settings.SECRET_FILE);
+        if (!reset.secret().isEmpty()) {
+            AtomicFiles.writeSecret(secret, reset.secret().getBytes(US_ASCII));
+        } else if (identity.state() == Identity.State.FOUNDER) {
+            Files.deleteIfExists(secret);
+        }
+        if (reset.directoryId() != 0) {
+            RaftStorage.create(Disk.real(), raft(), identity.id(), reset.directoryId());
+        }
+        identity.with(identity.host(), identity.peers(), "").write(path);
+        return true;
+    }
+
+    /** Keeps the directory itself, which may be a link to another disk. */
+    private static void deleteContent(Path directory) throws IOException {
+        List<Path> entries = entries(directory);
+        for (Path each : entries) {
+            if (Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)) {
+                deleteContent(each);
+            }
+            Files.delete(each);
+        }
+        if (!entries.isEmpty()) {
+            Disk.real().syncDirectory(directory);
+        }
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.toList();
+        } catch (NoSuchFileException _) {
+            return List.of();
+        }
     }
 
     interface Opener<T> {

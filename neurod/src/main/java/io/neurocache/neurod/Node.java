@@ -30,6 +30,8 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
+import io.neurocache.neurod.join.JoinApi;
+import io.neurocache.neurod.join.Joiner;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.models.Models;
 import io.neurocache.neurod.prediction.PopularObjects;
@@ -76,6 +78,7 @@ final class Node implements AutoCloseable {
     final RaftCluster cluster;
     final CertificateManager certificateManager;
     final ClusterConfig clusterConfig;
+    final Joiner joiner;
 
     final OperatorHandler operators;
     final NodeEvents events;
@@ -193,7 +196,11 @@ final class Node implements AutoCloseable {
                             data.history());
             clusterConfig = new ClusterConfig(raft, settings.id(), Clock.systemUTC());
 
-            operators = new OperatorHandler(metrics, membership, clusterConfig, settings);
+            joiner = new Joiner(settings, raft, cluster, membership);
+            open.add("joiner", joiner::close);
+            operators =
+                    new OperatorHandler(
+                            metrics, membership, clusterConfig, settings, new JoinApi(joiner));
             edge.listen(
                     wasConfigured ? settings.routes() : Routes.PENDING,
                     certificates.own(),
@@ -349,7 +356,7 @@ final class Node implements AutoCloseable {
         requests.purgedMany();
         events.projection().routes(origins.routes());
         membership.announce(
-                RaftSettings.edgeAddress(settings, edge.address().getPort()),
+                RaftSettings.edgeAddress(settings, joiner.host(), edge.address().getPort()),
                 Set.of(certificate.fingerprint(), certificate.peerKey().fingerprint()));
     }
 
@@ -384,7 +391,9 @@ final class Node implements AutoCloseable {
 
     /** Returns why the node cannot serve its sites; empty if it can. */
     private String obstacle() {
-        if (cluster.isRemoved()) {
+        if (joiner.isSwitching()) {
+            return "this node is changing its cluster";
+        } else if (cluster.isRemoved()) {
             return "this node was removed from the cluster";
         }
         return cluster.lostForNanos() > 0 && edge.routes().failsWhenPartitioned()

@@ -99,6 +99,7 @@ class ArchitectureTest {
                     "io.neurocache.neurod.http",
                     "io.neurocache.neurod.config",
                     "io.neurocache.neurod.cluster",
+                    "io.neurocache.neurod.join",
                     "io.neurocache.neurod.accesslog",
                     "io.neurocache.neurod.acme",
                     "io.neurocache.neurod.models",

@@ -48,6 +48,7 @@ class NodeIT {
                     "certificate manager",
                     "models",
                     "prediction",
+                    "joiner",
                     "metrics",
                     "events",
                     "backups");
@@ -141,7 +142,7 @@ class NodeIT {
         DAMAGED_RAFT_DATA(2, "cannot open the Raft data: "),
         RAFT_PORT_IN_USE(2, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(8, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(9, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;

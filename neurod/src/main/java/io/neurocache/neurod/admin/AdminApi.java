@@ -25,6 +25,7 @@ import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
+import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.predict.warm.Forecast;
@@ -66,11 +67,17 @@ final class AdminApi {
 
     private final CatalogApi catalogApi;
     private final ConfigApi configApi;
+    private final JoinApi joinApi;
     private final DiagnosticsApi diagnosticsApi;
     private final ProfileApi profileApi = new ProfileApi();
     private volatile Origins origins = Origins.NONE;
 
-    AdminApi(NodeMetrics.Parts parts, EdgeMembership members, ConfigApi configApi, Path data) {
+    AdminApi(
+            NodeMetrics.Parts parts,
+            EdgeMembership members,
+            ConfigApi configApi,
+            Path data,
+            JoinApi joinApi) {
         this.edge = parts.edge();
         this.accessControl = edge.accessControl();
         this.cluster = parts.raft();
@@ -80,6 +87,7 @@ final class AdminApi {
 
         this.catalogApi = new CatalogApi(cluster);
         this.configApi = configApi;
+        this.joinApi = joinApi;
         this.diagnosticsApi = new DiagnosticsApi(data);
     }
 
@@ -113,6 +121,8 @@ final class AdminApi {
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
             case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
+            case "/admin/invite", "/admin/join", "/admin/leave" ->
+                    post(exchange, Scope.ADMIN, body -> joinApi.handle(exchange, path, body));
 
             case "/admin/config" -> config(exchange);
             case "/admin/config/history" -> read(exchange, _ -> configApi.history(exchange));

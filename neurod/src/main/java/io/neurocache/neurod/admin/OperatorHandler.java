@@ -18,6 +18,7 @@ import io.neurocache.neurod.health.Problem;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
+import io.neurocache.neurod.join.JoinApi;
 import io.neurocache.neurod.metrics.NodeMetrics;
 import io.neurocache.raft.HardState;
 import java.util.List;
@@ -74,7 +75,8 @@ public final class OperatorHandler implements ExchangeHandler {
             NodeMetrics metrics,
             EdgeMembership edgeMembership,
             ClusterConfig config,
-            Settings settings) {
+            Settings settings,
+            JoinApi joinApi) {
         NodeMetrics.Parts parts = metrics.parts();
         this.metrics = metrics;
         this.accessControl = parts.edge().accessControl();
@@ -86,7 +88,8 @@ public final class OperatorHandler implements ExchangeHandler {
                         parts,
                         edgeMembership,
                         new ConfigApi(config, edgeMembership, settings),
-                        settings.dataDirectory());
+                        settings.dataDirectory(),
+                        joinApi);
     }
 
     /**

@@ -70,6 +70,16 @@ public final class EdgeMembership {
         announce();
     }
 
+    /** Announces that peers reach this edge at another host. */
+    public void moveTo(String host) {
+        EdgeIdentity old = own;
+        if (old != null) {
+            HostPort address = new HostPort(host, HostPort.parse(old.address()).port());
+            own = new EdgeIdentity(member, address.toString(), old.fingerprints(), isShuttingDown);
+            announce();
+        }
+    }
+
     /** Whether an operator has drained this edge. */
     public boolean isDrained() {
         return edges.stream().anyMatch(each -> each.member() == member && each.isDrained());

@@ -2,17 +2,25 @@ package io.neurocache.neurod.cluster;
 
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Nodes;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.server.RaftServerConfig;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 
 /** What the configuration says about the cluster. */
 public final class RaftSettings {
+    private static final String LOOPBACK = "127.0.0.1";
+
     private RaftSettings() {}
 
     /**
@@ -59,9 +67,13 @@ public final class RaftSettings {
     private static List<MemberAddress> initialMembers(Settings settings) {
         int own = settings.id();
         if (settings.nodes().isEmpty()) {
-            HostPort raft = settings.raftListen();
-            return List.of(
-                    new MemberAddress(own, raft.host(), raft.port(), settings.listen().toString()));
+            Identity identity = settings.join().identity();
+            String host = host(settings, identity.host());
+            String edge = edgeAddress(settings, host, settings.listen().port()).toString();
+            // With peers the log has the members, and they can repair a damaged one.
+            return identity.state() == Identity.State.FOUNDER && identity.peers().isEmpty()
+                    ? List.of(new MemberAddress(own, host, settings.raftListen().port(), edge))
+                    : List.of();
         }
         List<Nodes.Member> initialMembers =
                 settings.nodes().stream().filter(each -> each.role() != Nodes.Role.JOINS).toList();
@@ -86,9 +98,10 @@ public final class RaftSettings {
      * Returns the address at which peers reach this node's edge: the one in nodes.yaml, or the one
      * it listens on.
      *
+     * @param host that of its Raft port
      * @param port the port it listens on
      */
-    public static HostPort edgeAddress(Settings settings, int port) {
+    public static HostPort edgeAddress(Settings settings, String host, int port) {
         for (Nodes.Member each : settings.nodes()) {
             HostPort listed = each.edge();
             if (each.id() == settings.id() && listed != null) {
@@ -96,7 +109,53 @@ public final class RaftSettings {
             }
         }
         HostPort listen = settings.listen();
-        return new HostPort(
-                listen.isWildcard() ? settings.raftListen().host() : listen.host(), port);
+        return new HostPort(listen.isWildcard() ? host : listen.host(), port);
+    }
+
+    /**
+     * Returns the host at which peers reach this node's Raft port.
+     *
+     * @param chosen the host in its identity, or empty
+     */
+    public static String host(Settings settings, String chosen) {
+        String given = settings.join().advertise().isEmpty() ? chosen : settings.join().advertise();
+        if (!given.isEmpty() || !settings.raftListen().isWildcard()) {
+            return given.isEmpty() ? settings.raftListen().host() : given;
+        }
+        return settings.nodes().stream()
+                .filter(each -> each.id() == settings.id())
+                .map(each -> each.raft().host())
+                .findFirst()
+                .orElseGet(RaftSettings::defaultHost);
+    }
+
+    /** Returns the address of the default route, or else of any interface. */
+    private static String defaultHost() {
+        try {
+            try {
+                return routeTo(InetAddress.ofLiteral("198.51.100.1")); // RFC 5737
+            } catch (SocketException _) {
+                return NetworkInterface.networkInterfaces()
+                        .flatMap(NetworkInterface::inetAddresses)
+                        .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+                        .map(RaftSettings::literal)
+                        .findFirst()
+                        .orElse(LOOPBACK);
+            }
+        } catch (SocketException _) {
+            return LOOPBACK; // The host has no network yet.
+        }
+    }
+
+    /** Returns the local address of connections to another host. Sends nothing. */
+    public static String routeTo(InetAddress other) throws SocketException {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(other, 1));
+            return literal(socket.getLocalAddress());
+        }
+    }
+
+    private static String literal(InetAddress address) {
+        return address.getHostAddress().replaceFirst("%.*", "");
     }
 }

@@ -105,6 +105,24 @@ public final class Options {
         Value raftListen = Value.NONE;
 
         @Option(
+                names = "--advertise",
+                paramLabel = "HOST",
+                description = "Where other nodes reach this one. Default: detected.")
+        Value advertise = Value.NONE;
+
+        @Option(
+                names = "--join",
+                paramLabel = "NAME[:PORT]",
+                description = "DNS name of all nodes. An empty node joins their cluster.")
+        Value join = Value.NONE;
+
+        @Option(
+                names = "--expect",
+                paramLabel = "N",
+                description = "With --join, how many empty nodes may found a cluster.")
+        Value expect = Value.NONE;
+
+        @Option(
                 names = "--raft-secret-file",
                 paramLabel = "FILE",
                 description = "The cluster's secret. Default: generated in the data directory.")
@@ -133,9 +151,7 @@ public final class Options {
         @Option(
                 names = "--origins",
                 paramLabel = "FILE",
-                description =
-                        "origins.yaml: routes to the origin servers. Default: none, only uploaded"
-                                + " objects are served.")
+                description = "origins.yaml: routes to the origin servers. Default: none.")
         Value origins = Value.NONE;
 
         @Option(
@@ -171,8 +187,7 @@ public final class Options {
                 names = "--edge-listen",
                 paramLabel = "HOST:PORT",
                 description =
-                        "Listen address for HTTP, TCP and UDP. Default: from --config, else"
-                                + " 127.0.0.1:8080.")
+                        "For HTTP, on TCP and UDP. Default: from --config, or 127.0.0.1:8080.")
         Value edgeListen = Value.NONE;
 
         @Option(

@@ -52,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * @param accessLog where the access log is written; empty if it is off
  * @param snapshots the directory of the daily snapshots; empty if they are off
  * @param readAt the time before the files were read
+ * @param join how a node without nodes.yaml finds its cluster
+ * @param options what these settings were read from
  */
 public record Settings(
         int id,
@@ -73,7 +75,9 @@ public record Settings(
         LogSettings log,
         Optional<AccessLogSettings> accessLog,
         Optional<Path> snapshots,
-        Instant readAt) {
+        Instant readAt,
+        JoinSettings join,
+        Options options) {
 
     /** The copy of the cluster's origins.yaml in the data directory. */
     private static final String CLUSTER_ORIGINS = "origins.yaml";

@@ -7,6 +7,7 @@ import io.neurocache.edge.config.Limits;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import io.neurocache.predict.eviction.PolicyKind;
+import io.neurocache.raft.Configuration;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
@@ -66,9 +67,11 @@ final class SettingsReader {
         Eviction eviction = choice(options.cache.eviction, Eviction.PPO);
         SecurityFiles raftSecurity = raftSecurity();
         HostPort listen = listen(nodes, id);
+        HostPort raftListen = raftListen(nodes, id, nodesFile, raftSecurity);
+        JoinSettings join = join(raftListen, raftSecurity, dataDirectory, id);
         Settings settings =
                 new Settings(
-                        id,
+                        nodesFile == null ? join.identity().id() : id,
                         dataDirectory,
                         slabBytes,
                         eviction,
@@ -77,7 +80,7 @@ final class SettingsReader {
                                 options.cache.prefetchBudget,
                                 PrefetchBudget::parse,
                                 PrefetchBudget.DEFAULT),
-                        raftListen(nodes, id, nodesFile, raftSecurity),
+                        raftListen,
                         raftSecurity,
                         nodes.list(),
                         nodes.timing(),
@@ -93,7 +96,9 @@ final class SettingsReader {
                         log(),
                         accessLog(dataDirectory, origins),
                         snapshots(dataDirectory),
-                        readAt);
+                        readAt,
+                        join,
+                        options);
         String rejection = settings.reject(origins);
         if (hasOrigins && !rejection.isEmpty()) {
             String source = options.cache.origins.source();
@@ -101,6 +106,40 @@ final class SettingsReader {
         }
         configErrors.throwIfAny();
         return settings;
+    }
+
+    private JoinSettings join(HostPort raftListen, SecurityFiles security, Path data, int id) {
+        Options.NodeGroup node = options.node;
+        HostPort name =
+                value(
+                        node.join,
+                        text ->
+                                text.contains(":")
+                                        ? HostPort.parse(text)
+                                        : new HostPort(text, raftListen.port()));
+        long expect =
+                value(
+                        node.expect,
+                        text ->
+                                Values.parse(
+                                        Limit.Unit.COUNT, 1, Configuration.MAX_MEMBERS - 1, text),
+                        0L);
+        if (name != null && (node.config.text() != null || security.tls() != null)) {
+            configErrors.add(node.join.source(), "cannot be used with --config or --raft-tls-cert");
+        } else if (name != null && security.secret() == null) {
+            configErrors.add(
+                    node.join.source(), "requires --raft-secret-file, the same on all nodes");
+        } else if (expect > 0 && node.join.text() == null) {
+            configErrors.add(node.expect.source(), "requires --join");
+        }
+        Identity identity = Identity.first(id);
+        try {
+            identity = Identity.read(data).orElse(identity);
+        } catch (IOException e) {
+            configErrors.add(node.dataDir.source(), String.valueOf(e.getMessage()));
+        }
+        return new JoinSettings(
+                name, (int) expect, value(node.advertise, JoinSettings::parseHost, ""), identity);
     }
 
     private CacheObjective objective(Eviction eviction) {

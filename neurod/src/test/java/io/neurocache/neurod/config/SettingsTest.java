@@ -54,6 +54,24 @@ final class SettingsTest {
     }
 
     @Test
+    void joinNeedsASecretAndTakesThePortOfRaft() throws Exception {
+        flag("--expect", "3");
+        assertEquals(List.of("--expect: requires --join"), errors());
+        flag("--join", "cache.default.svc");
+        assertEquals(
+                List.of("--join: requires --raft-secret-file, the same on all nodes"), errors());
+        flag("--raft-secret-file", file("secret", "s".repeat(32)).toString());
+        flag("--raft-listen", "0.0.0.0:7001");
+        assertEquals(new HostPort("cache.default.svc", 7001), read().join().name());
+        flag("--advertise", "0.0.0.0");
+        assertEquals(
+                List.of(
+                        "--advertise: \"0.0.0.0\": other nodes cannot connect to a wildcard"
+                                + " address"),
+                errors());
+    }
+
+    @Test
     void moneyNeedsThePriceOfAnOrigin() throws Exception {
         String sites = "sites:\n  - hosts: a.example\n    origin: http://b\n";
         Path origins = file("origins.yaml", sites);

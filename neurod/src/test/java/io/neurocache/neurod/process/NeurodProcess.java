@@ -144,7 +144,7 @@ final class NeurodProcess implements AutoCloseable {
                 }
                 Matcher ready = READY.matcher(line);
                 if (ready.find()) {
-                    host = ready.group(1);
+                    host = ready.group(1).replace("0.0.0.0", "127.0.0.1");
                     port = Integer.parseInt(ready.group(2));
                 }
             }

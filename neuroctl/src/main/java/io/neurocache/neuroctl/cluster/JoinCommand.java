@@ -1,0 +1,78 @@
+package io.neurocache.neuroctl.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.EdgeOption;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Json;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "join",
+        header = "Make the node on this host a member of the cluster that invited it.",
+        footer = "neuroctl join nc1-TOKEN@a.example.com:7000")
+@Action.Timeout("2m")
+public final class JoinCommand implements Action {
+    private static final long POLL_MILLIS = 200;
+
+    @Parameters(paramLabel = "INVITATION", description = "What neuroctl invite has printed.")
+    String invitation = "";
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            description = "Where the cluster reaches this node.")
+    String address = "";
+
+    @Option(names = "--force", description = "Join even if this node has sites, keys or peers.")
+    boolean isForced;
+
+    @Mixin final EdgeOption edge = new EdgeOption();
+
+    @Override
+    public void run(Io io) throws IOException {
+        EdgeClient node = edge.client(io);
+        Map<String, ?> request =
+                Map.of("invitation", invitation, "address", address, "force", isForced);
+        int id = post(node, "/admin/join", request).path("node").asInt();
+        awaitReady(node, io);
+        io.result(Map.of("node", id), "this node is n" + id + " of the cluster, and ready");
+    }
+
+    static JsonNode post(EdgeClient node, String path, Map<String, ?> request) throws IOException {
+        EdgeClient.Response response = node.post(path, AdminJson.write(request)).require(200, 409);
+        if (response.status() == 409) {
+            throw CommandException.failed(response.text().strip(), "nothing was changed");
+        }
+        return Json.parse(response.text());
+    }
+
+    /** Waits until the node has restarted with its new identity. */
+    static void awaitReady(EdgeClient node, Io io) throws IOException {
+        long end = System.nanoTime() + io.config().timeout().toNanos();
+        String reason = "";
+        while (System.nanoTime() - end < 0) {
+            try {
+                EdgeClient.Response health = node.get("/health");
+                reason = Json.parse(health.text()).path("reason").asText();
+                if (health.status() == 200) {
+                    return;
+                }
+            } catch (IOException e) {
+                reason = String.valueOf(e.getMessage());
+            }
+            Io.sleep(POLL_MILLIS);
+        }
+        throw CommandException.tryLater(
+                "the node has changed its cluster, but is not ready yet (" + reason + ")",
+                "it continues by itself; see its log");
+    }
+}

@@ -1,0 +1,103 @@
+package io.neurocache.neurod.join;
+
+import io.neurocache.base.Sha256;
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.protocol.Content;
+import io.neurocache.neurod.cluster.ClusterStore;
+import io.neurocache.raft.ByteString;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open invitations of the cluster: one value of the key-value store, which has only hashes.
+ * Each change is a compare-and-set, so two nodes cannot both take the last use.
+ */
+record Invitations(ClusterStore store, InstantSource clock) {
+    static final int MAX_OPEN = 100;
+
+    private static final String KEY = "neurocache/invitations";
+    private static final int MAX_TRIES = 40;
+    private static final long PAUSE_MILLIS = 25;
+
+    /** By the hash of the secret. */
+    private record Stored(Map<String, Entry> invitations) {}
+
+    /** An invitation, and the hashed keys of the nodes that have used it. */
+    private record Entry(long expiresMs, int uses, List<String> nodes) {}
+
+    /** Adds an invitation, and drops the expired ones. Returns why it cannot, or "". */
+    String add(String secret, Duration ttl, int uses) throws IOException, InterruptedException {
+        long now = clock.millis();
+        return change(all -> {
+            all.values().removeIf(each -> each.expiresMs <= now);
+            all.putIfAbsent(hash(secret), new Entry(now + ttl.toMillis(), uses, List.of()));
+            return all.size() > MAX_OPEN ? "There are " + MAX_OPEN + " open invitations." : "";
+        });
+    }
+
+    /** Returns why a node cannot use an invitation, or "". Writes nothing. */
+    String check(String secret, String node) throws IOException, InterruptedException {
+        return use(parse(store.read(KEY)), secret, node);
+    }
+
+    /**
+     * Uses an invitation. Returns why it cannot, or "".
+     *
+     * @param node a key that only the joining node knows; its retries count once
+     */
+    String redeem(String secret, String node) throws IOException, InterruptedException {
+        return change(all -> use(all, secret, node));
+    }
+
+    private String use(Map<String, Entry> all, String secret, String node) {
+        @Nullable Entry entry = all.get(hash(secret));
+        if (entry == null) {
+            return "The cluster does not know this invitation: it is mistyped or has expired.";
+        } else if (entry.expiresMs <= clock.millis()) {
+            return "This invitation has expired.";
+        } else if (entry.nodes.contains(hash(node))) {
+            return "";
+        } else if (entry.nodes.size() >= entry.uses) {
+            return "This invitation is used up.";
+        }
+        List<String> nodes = new ArrayList<>(entry.nodes);
+        nodes.add(hash(node));
+        all.put(hash(secret), new Entry(entry.expiresMs, entry.uses, nodes));
+        return "";
+    }
+
+    /** Repeats an idempotent edit until this node's copy has it, or the edit returns an error. */
+    private String change(Function<Map<String, Entry>, String> edit)
+            throws IOException, InterruptedException {
+        for (int i = 0; i < MAX_TRIES; i++) {
+            Content old = store.read(KEY);
+            Map<String, Entry> all = parse(old);
+            String rejection = edit.apply(all);
+            if (!rejection.isEmpty() || all.equals(parse(old))) {
+                return rejection;
+            }
+            if (!store.replace(KEY, old, ByteString.utf8(AdminJson.write(new Stored(all))))) {
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        }
+        throw new IOException("this node lags behind the cluster");
+    }
+
+    private static Map<String, Entry> parse(Content stored) throws IOException {
+        return stored instanceof Content.Value(ByteString json)
+                ? new TreeMap<>(AdminJson.read(json.text(), Stored.class).invitations)
+                : new TreeMap<>();
+    }
+
+    static String hash(String text) {
+        return HexFormat.of().formatHex(Sha256.of(text));
+    }
+}

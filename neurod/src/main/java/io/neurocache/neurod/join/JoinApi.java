@@ -1,0 +1,284 @@
+package io.neurocache.neurod.join;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.Limits;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.edge.config.Units;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.neurod.cluster.ClusterStore;
+import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.Identity;
+import io.neurocache.neurod.config.JoinSettings;
+import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.AuthException;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves {@code /admin/invite}, {@code /admin/join} and {@code /admin/leave}, one request at a
+ * time. A rejection is one sentence with the status 409, and changes nothing.
+ */
+public final class JoinApi {
+    private static final int MAX_REQUESTS = 16;
+    private static final int MAX_TRIES = 3;
+    private static final int MAX_USES = 63;
+    private static final Duration MAX_TTL = Duration.ofDays(7);
+    private static final long LEAVE_SECONDS = 60;
+
+    /** The keys of the nodes themselves are between these two. */
+    private static final String OWN_KEYS = "neurocache/";
+
+    private static final ByteString AFTER_OWN_KEYS = ByteString.utf8(OWN_KEYS + "~");
+
+    private final Joiner joiner;
+    private final Settings settings;
+    private final Invitations invitations;
+    private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+
+    /** The fields of all three requests. */
+    private record Body(String ttl, int uses, String invitation, String address, boolean force) {}
+
+    /** Creates the API, and lets the Raft port redeem invitations. */
+    public JoinApi(Joiner joiner) {
+        this.joiner = joiner;
+        this.settings = joiner.settings;
+        this.invitations = new Invitations(new ClusterStore(joiner.raft), InstantSource.system());
+        joiner.raft.serveGuests(new Guests(joiner, invitations));
+    }
+
+    /** Responds to the request of an admin. Does not block. */
+    public void handle(Exchange exchange, String path, byte[] body) {
+        if (!requests.tryAcquire()) {
+            Responses.text(exchange, 503, "Too many requests at once.");
+            return;
+        }
+        Thread.ofVirtual()
+                .name("join-api")
+                .start(() -> {
+                    try {
+                        Responses.json(exchange, 200, serve(path, parse(body)));
+                    } catch (RequestException e) {
+                        e.send(exchange);
+                    } catch (IllegalArgumentException e) {
+                        Responses.text(exchange, 400, "Invalid request: " + e.getMessage() + ".");
+                    } catch (IOException | InterruptedException e) {
+                        Responses.text(
+                                exchange, 503, "The request failed: " + e.getMessage() + ".");
+                    } finally {
+                        requests.release();
+                    }
+                });
+    }
+
+    private static Body parse(byte[] body) throws RequestException {
+        try {
+            return AdminJson.read(new String(body, UTF_8), Body.class);
+        } catch (IOException _) {
+            throw new RequestException(
+                    "The body must be a JSON object with the documented fields.");
+        }
+    }
+
+    private synchronized Map<String, ?> serve(String path, Body body)
+            throws RequestException, IOException, InterruptedException {
+        rejectIf(joiner.isSwitching(), "This node is restarting.");
+        if (!body.address.isEmpty()) {
+            JoinSettings.parseHost(body.address);
+        }
+        return switch (path) {
+            case "/admin/invite" -> Map.of("invitation", invite(body).text());
+            case "/admin/join" -> Map.of("node", join(Invitation.parse(body.invitation), body));
+            default -> Map.of("node", leave(body));
+        };
+    }
+
+    private Invitation invite(Body body)
+            throws RequestException, IOException, InterruptedException {
+        Duration ttl = Units.parseDuration(body.ttl);
+        if (ttl.isZero() || ttl.compareTo(MAX_TTL) > 0 || body.uses < 1 || body.uses > MAX_USES) {
+            throw new RequestException("An invitation lasts up to 7d, and admits 1 to 63 nodes.");
+        }
+        requireOpenPort();
+        boolean isAlone = settings.nodes().isEmpty() && joiner.edges.members().size() == 1;
+        if (isAlone && !joiner.isWaiting()) {
+            // Later, a wrong address would partition this node from the others.
+            String host = chooseHost(body, joiner.host());
+            joiner.update(old -> old.with(host, old.peers(), ""));
+            joiner.announce();
+        }
+        byte[] random = new byte[Invitation.BYTES];
+        joiner.random.nextBytes(random);
+        String secret = HexFormat.of().formatHex(random);
+        String rejection = invitations.add(secret, ttl, body.uses);
+        rejectIf(!rejection.isEmpty(), rejection);
+        return new Invitation(
+                joiner.secret().authority().hash().substring(0, 2 * Invitation.BYTES),
+                secret,
+                joiner.raftAddress(body.address.isEmpty() ? joiner.host() : body.address));
+    }
+
+    private void requireOpenPort() throws RequestException {
+        rejectIf(
+                settings.raftListen().isLoopback(),
+                "The Raft port listens on loopback only: start neurod with --raft-listen"
+                        + " 0.0.0.0:7000.");
+        rejectIf(
+                settings.raftSecurity().tls() != null,
+                "A node with --raft-tls-cert takes part in no invitation: use nodes.yaml.");
+    }
+
+    /** Returns the host for the identity; empty if the listen address says it. */
+    private String chooseHost(Body body, String otherwise) {
+        return body.address.isEmpty() && settings.raftListen().isWildcard()
+                ? otherwise
+                : body.address;
+    }
+
+    private int join(Invitation invitation, Body body) throws RequestException, IOException {
+        requireOpenPort();
+        rejectIf(
+                !settings.nodes().isEmpty(),
+                "This node has a nodes.yaml: use neuroctl cluster add.");
+        rejectIf(
+                settings.raftSecurity().secret() != null,
+                "This node has --raft-secret-file: start it with --join HOST instead.");
+        boolean isMember = !joiner.isWaiting() && !joiner.cluster.isRemoved();
+        boolean isOwn = joiner.secret().authority().hash().startsWith(invitation.authority());
+        if (isMember && isOwn) {
+            return settings.id();
+        }
+        String loss = body.force ? "" : loss(isMember);
+        rejectIf(
+                !loss.isEmpty(),
+                "This node's cluster has "
+                        + loss
+                        + ", which it would lose: use --force to join anyway.");
+        Endpoint server = invitation.server();
+        String host;
+        String secret;
+        try {
+            host = chooseHost(body, RaftSettings.routeTo(InetAddress.getByName(server.host())));
+            secret = redeem(invitation, RaftSettings.host(settings, host));
+        } catch (AuthException _) {
+            throw rejection(server + " is not a node of the cluster that made this invitation.");
+        } catch (IOException e) {
+            throw rejection("Cannot reach " + server + " (" + e.getMessage() + ").");
+        }
+        PortSecurity security = PortSecurity.ofOperator(SharedSecret.of(secret.lines().toList()));
+        Identity.Reset reset =
+                new Identity.Reset(joiner.random.nextLong(1, Long.MAX_VALUE), secret);
+        return joiner.join(List.of(server), security, host, reset);
+    }
+
+    /** Returns what this node's cluster has that is worth keeping; empty if it is unused. */
+    private String loss(boolean isMember) throws IOException {
+        try (RaftClient own = joiner.client(List.of())) {
+            if (isMember && own.members().size() > 1) {
+                return "other members";
+            } else if (Files.exists(settings.clusterOrigins())) {
+                return "sites";
+            }
+            for (ByteString after : List.of(ByteString.EMPTY, AFTER_OWN_KEYS)) {
+                if (own.scan(ByteString.EMPTY, after, 1, true, Consistency.STALE).items().stream()
+                        .anyMatch(first -> !first.key().text().startsWith(OWN_KEYS))) {
+                    return "keys";
+                }
+            }
+            ByteString after = ByteString.EMPTY;
+            while (true) {
+                Reply.Entries page =
+                        own.entries(
+                                ByteString.EMPTY, after, Limits.MAX_SCAN_ITEMS, Consistency.STALE);
+                if (page.entries().stream().anyMatch(each -> each.putIndex() > 0)) {
+                    return "uploads";
+                } else if (!page.more()) {
+                    return "";
+                }
+                after = page.entries().getLast().key();
+            }
+        }
+    }
+
+    /** Returns the secret of the cluster. */
+    private String redeem(Invitation invitation, String host) throws RequestException, IOException {
+        Guests.Request request =
+                new Guests.Request(
+                        invitation.secret(),
+                        Invitations.hash(joiner.secret().text() + joiner.raft.directoryId()),
+                        joiner.raftAddress(host).toString(),
+                        joiner.secret().authority().hash());
+        for (int tries = 1; ; tries++) {
+            try {
+                Guests.Reply reply =
+                        Guests.send(
+                                invitation.server(),
+                                invitation.authority(),
+                                request,
+                                Guests.TIMEOUT);
+                if (!reply.secret().isEmpty()) {
+                    return reply.secret();
+                } else if (reply.rejection().isEmpty()) {
+                    throw new IOException("it has no leader, or is busy");
+                }
+                rejectIf(!reply.retry() || tries == MAX_TRIES, reply.rejection());
+            } catch (IOException e) {
+                if (e instanceof AuthException || tries == MAX_TRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private int leave(Body body) throws RequestException, IOException, InterruptedException {
+        rejectIf(
+                !settings.nodes().isEmpty(),
+                "This node has a nodes.yaml: use neuroctl cluster remove.");
+        rejectIf(
+                settings.join().name() != null,
+                "A node with --join would join again: stop it instead.");
+        if (!body.force && !joiner.cluster.isRemoved()) {
+            BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
+            joiner.raft.leave(replies::add);
+            Reply reply = replies.poll(LEAVE_SECONDS, TimeUnit.SECONDS);
+            String reason = reply instanceof Reply.Failed failed ? failed.message() : "no reply";
+            rejectIf(
+                    !(reply instanceof Reply.Done),
+                    "The cluster has not removed this node ("
+                            + reason
+                            + "): try again, or use --force.");
+        }
+        joiner.update(Identity::founding);
+        return settings.id();
+    }
+
+    private static void rejectIf(boolean condition, String sentence) throws RequestException {
+        if (condition) {
+            throw rejection(sentence);
+        }
+    }
+
+    private static RequestException rejection(String sentence) {
+        return new RequestException(409, sentence, Fields.EMPTY);
+    }
+}

@@ -1,0 +1,295 @@
+package io.neurocache.neurod.join;
+
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.JoiningNode;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.address.HostPort;
+import io.neurocache.neurod.cluster.EdgeMembership;
+import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.Identity;
+import io.neurocache.neurod.config.Identity.State;
+import io.neurocache.neurod.config.Settings;
+import io.neurocache.raft.HardState;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the {@link Identity} of a running node, and keeps a node without nodes.yaml in its cluster.
+ *
+ * <p>A waiting node joins a cluster at the addresses of {@code --join} or at its last peers, or
+ * takes part in {@link Founding}. A member repeats its join request at each start, when the members
+ * change, and while it has no leader. That publishes its address, and brings it back if the leader
+ * has dropped it.
+ *
+ * <p>Writing an identity with a reset is the commit point of a switch: the daemon then closes the
+ * node, deletes its data and starts another. Safe from any thread.
+ */
+public final class Joiner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+    private static final Duration WAITING_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MEMBER_PERIOD = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    final Settings settings;
+    final ClusterServer raft;
+    final RaftCluster cluster;
+    final EdgeMembership edges;
+    final SecureRandom random = new SecureRandom();
+
+    private final Thread thread = Thread.ofVirtual().name("joiner").unstarted(this::run);
+    private volatile Identity identity;
+    private Runnable onSwitch = () -> {};
+    private boolean isClosed;
+
+    // Confined to the thread.
+    private Set<Integer> knownMembers = Set.of();
+    private String lastProblem = "";
+
+    public Joiner(
+            Settings settings, ClusterServer raft, RaftCluster cluster, EdgeMembership edges) {
+        this.settings = settings;
+        this.raft = raft;
+        this.cluster = cluster;
+        this.edges = edges;
+        this.identity = settings.join().identity();
+    }
+
+    /**
+     * Starts the work. The listener runs when {@link #isSwitching} turns true; it must not block.
+     */
+    public synchronized void start(Runnable listener) {
+        onSwitch = listener;
+        if (isSwitching()) {
+            listener.run();
+        } else if (settings.nodes().isEmpty()) {
+            thread.start();
+        }
+    }
+
+    /** Returns whether the data directory has a new identity, which needs a new node. */
+    public boolean isSwitching() {
+        return identity.reset() != null;
+    }
+
+    /** Returns whether the node is looking for its cluster. */
+    public boolean isWaiting() {
+        return identity.state() == State.WAITING;
+    }
+
+    /** Returns the host at which other nodes reach this one. */
+    public String host() {
+        return RaftSettings.host(settings, identity.host());
+    }
+
+    /** Returns whether the node has never been in a cluster with others, and has no data. */
+    boolean isEmpty() {
+        return isWaiting() && identity.peers().isEmpty();
+    }
+
+    Founding.Voter voter() {
+        return new Founding.Voter(raftAddress(host()).toString(), identity.vote());
+    }
+
+    Endpoint raftAddress(String host) {
+        return new Endpoint(host, raft.address().getPort());
+    }
+
+    SharedSecret secret() {
+        return raft.security().requireSecret();
+    }
+
+    /** Stores a change of the identity. Fails after a switch, and once the node is closed. */
+    synchronized void update(UnaryOperator<Identity> change) throws IOException {
+        if (isClosed || isSwitching()) {
+            throw new IOException("the node is restarting");
+        }
+        Identity next = change.apply(identity);
+        if (!next.equals(identity)) {
+            next.write(settings.dataDirectory());
+            identity = next;
+        }
+        if (isSwitching()) {
+            onSwitch.run();
+        }
+    }
+
+    private void run() {
+        try {
+            while (!isSwitching() && runOnce()) {
+                Thread.sleep(isWaiting() ? WAITING_PERIOD : MEMBER_PERIOD);
+            }
+        } catch (InterruptedException _) {
+            LOG.debug("the node is closed");
+        }
+    }
+
+    /** Returns false if the node cannot be a member again without an operator. */
+    private boolean runOnce() {
+        try {
+            try {
+                if (isWaiting()) {
+                    findCluster();
+                } else {
+                    stayMember();
+                }
+            } catch (RaftClientException e) {
+                if (e.reason() != RaftClientException.Reason.NOT_FOUND) {
+                    throw e;
+                } else if (settings.join().name() == null && !isWaiting()) {
+                    LOG.warn("{}; run neuroctl join or neuroctl leave", e.getMessage());
+                    return false;
+                }
+                LOG.warn("{}; joining again without data", e.getMessage());
+                update(Identity::waiting);
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            report(String.valueOf(e.getMessage()));
+        }
+        return true;
+    }
+
+    private void report(String problem) {
+        if (!problem.equals(lastProblem) && !thread.isInterrupted()) {
+            LOG.info("waiting for {} cluster: {}", isEmpty() ? "a" : "the", problem);
+        }
+        lastProblem = problem;
+    }
+
+    private void findCluster() throws IOException {
+        List<Endpoint> addresses = addresses();
+        List<Founding.Voter> voters = new ArrayList<>();
+        List<String> silent = new ArrayList<>();
+        for (Endpoint each : addresses) {
+            Guests.Reply reply;
+            try {
+                reply =
+                        Guests.send(
+                                each, secret().authority().hash(), Guests.PROBE, Guests.TIMEOUT);
+            } catch (IOException e) {
+                silent.add(each + " (" + e.getMessage() + ")");
+                continue;
+            }
+            if (reply.address().isEmpty() || !isEmpty()) {
+                Identity.Reset reset = new Identity.Reset(raft.directoryId(), "");
+                join(addresses, raft.security(), identity.host(), reset);
+                return;
+            }
+            voters.add(new Founding.Voter(reply.address(), reply.vote()));
+        }
+        int expect = settings.join().expect();
+        switch (Founding.next(voter(), expect, voters, silent, random::nextLong)) {
+            case Founding.Step.Wait(String reason) -> report(reason);
+            case Founding.Step.Vote(String vote) ->
+                    update(old -> old.with(old.host(), old.peers(), vote));
+            case Founding.Step.Found() -> {
+                LOG.info("founding a cluster with the votes of {} empty nodes", voters.size());
+                update(Identity::founding);
+            }
+        }
+    }
+
+    /** Becomes a new member of a cluster, and commits the switch. Returns the new id. */
+    int join(List<Endpoint> servers, PortSecurity security, String host, Identity.Reset reset)
+            throws IOException {
+        Reply.Joined joined;
+        try (RaftClient client = new RaftClient(new ClientConfig(servers, TIMEOUT, security))) {
+            joined =
+                    client.join(
+                            describe(reset.directoryId(), RaftSettings.host(settings, host), 0, 0));
+        }
+        update(_ -> new Identity(State.JOINED, joined.member(), host, peers(joined), "", reset));
+        LOG.info("joined a cluster as n{}", joined.member());
+        return joined.member();
+    }
+
+    private void stayMember() throws IOException {
+        Set<Integer> members = edges.members();
+        boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
+        boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
+        if (!isAlone && (isLost || !members.equals(knownMembers))) {
+            announce();
+            knownMembers = members;
+            lastProblem = "";
+        }
+    }
+
+    /** Publishes the addresses of this member, and stores those of the others. */
+    void announce() throws IOException {
+        JoiningNode self =
+                describe(raft.directoryId(), host(), identity.id(), raft.status().clusterId());
+        List<String> peers;
+        try (RaftClient client = client(addresses())) {
+            peers = peers(client.join(self));
+        }
+        if (!peers.isEmpty()) {
+            update(old -> old.with(old.host(), peers, ""));
+        }
+        edges.moveTo(RaftSettings.edgeAddress(settings, host(), 0).host());
+    }
+
+    /** Returns a client that tries this node first. */
+    RaftClient client(List<Endpoint> others) {
+        HostPort listen = settings.raftListen();
+        List<Endpoint> all = new ArrayList<>(others);
+        all.addFirst(raftAddress(listen.isWildcard() ? "127.0.0.1" : listen.host()));
+        return new RaftClient(new ClientConfig(all, TIMEOUT, raft.security()));
+    }
+
+    private JoiningNode describe(long directoryId, String host, int member, long clusterId) {
+        HostPort edge = RaftSettings.edgeAddress(settings, host, settings.listen().port());
+        String shownEdge = edge.port() == 0 ? "" : edge.toString();
+        String address = raftAddress(host).toString();
+        return new JoiningNode(directoryId, address, shownEdge, host, member, clusterId);
+    }
+
+    private static List<String> peers(Reply.Joined joined) {
+        return joined.members().stream()
+                .filter(each -> each.id() != joined.member() && !each.raft().isEmpty())
+                .map(Reply.Member::raft)
+                .toList();
+    }
+
+    /** Returns the addresses of {@code --join}, and the last peers. */
+    private List<Endpoint> addresses() throws UnknownHostException {
+        List<Endpoint> all = new ArrayList<>();
+        @Nullable HostPort name = settings.join().name();
+        try {
+            if (name != null) {
+                for (InetAddress each : InetAddress.getAllByName(name.host())) {
+                    all.add(new Endpoint(each.getHostAddress(), name.port()));
+                }
+            }
+        } catch (UnknownHostException e) {
+            if (isEmpty()) {
+                throw e;
+            }
+            LOG.debug("using only the last peers: {}", e.getMessage());
+        }
+        identity.peers().forEach(each -> all.add(Endpoint.parse(each)));
+        return all.stream().distinct().limit(ClientConfig.MAX_ENDPOINTS - 1).toList();
+    }
+
+    /** Ends the work without waiting for it. The identity does not change any more. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,256 @@
+package io.neurocache.neurod.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.raft.testing.Subprocess;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes without nodes.yaml form a cluster, by invitation and by DNS. */
+class JoinSlowIT {
+    private static final String SITES = "origins: [{ pattern: 'shop/**', origin: 'http://a' }]";
+
+    @TempDir Path folder;
+    private final List<NeurodProcess> nodes = new ArrayList<>();
+    private final Map<NeurodProcess, Path> directories = new HashMap<>();
+
+    @AfterEach
+    void killNodes() {
+        nodes.forEach(NeurodProcess::close);
+    }
+
+    @Test
+    void nodesJoinByInvitationAndLeave() throws Exception {
+        NeurodProcess a = host("a");
+        NeurodProcess b = host("b");
+        NeurodProcess c = host("c");
+        nodes.forEach(NeurodProcess::awaitReady);
+        assertEquals(200, send(a, "PUT", "/admin/config", SITES, "If-Match", "\"0\"").statusCode());
+        String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.1").strip();
+        assertTrue(
+                line.matches("sudo neuroctl join nc1-[\\w-]{43}@127.0.0.1:" + a.raftPort()), line);
+        String invitation = line.substring("sudo neuroctl join ".length());
+        String token = invitation.substring(0, invitation.indexOf('@'));
+
+        String ownSecret = secret("b");
+        char other = token.charAt(40) == 'A' ? 'B' : 'A';
+        assertRejected(
+                b, token.substring(0, 40) + other + invitation.substring(41), "", "does not know");
+        assertRejected(b, token + "@127.0.0.1:" + c.raftPort(), "", "is not a node of the cluster");
+        assertRejected(b, token + "@127.0.0.1:" + FreePorts.next(), "", "Cannot reach");
+        assertRejected(b, invitation, "unknown.invalid", "cannot reach this node");
+        assertRejected(b, invite(a, "1ms"), "", "expired");
+        assertEquals(ownSecret, secret("b"));
+        assertEquals(List.of(addresses(1, a)), members("a", "127.0.0.1", a.raftPort()));
+
+        assertTrue(neuroctl(b, 0, "join", invitation).contains("this node is n2"));
+        assertTrue(text(send(b, "GET", "/admin/origins", "")).contains("shop/**"));
+        assertEquals(secret("a"), secret("b"));
+        assertEquals("{\"node\":2}", text(join(b, invitation, "")), "a repeated command");
+        assertRejected(a, invite(c, "1h"), "", "has other members");
+
+        assertEquals(201, send(c, "PUT", "/cache/upload", "x").statusCode());
+        c.await(
+                () ->
+                        assertDoesNotThrow(() -> send(c, "GET", "/admin/object?key=upload", ""))
+                                        .statusCode()
+                                == 200,
+                "the catalog has the upload");
+        assertRejected(c, invitation, "", "has uploads");
+        neuroctl(c, 0, "join", invitation, "--force");
+        assertEquals(404, send(c, "GET", "/cache/upload", "").statusCode());
+        assertEquals(
+                List.of(addresses(1, a), addresses(2, b), addresses(3, c)),
+                members("a", "127.0.0.1", a.raftPort()));
+
+        neuroctl(c, 0, "leave", "--yes");
+        assertEquals(
+                List.of(addresses(1, a), addresses(2, b)), members("a", "127.0.0.1", a.raftPort()));
+        assertNotEquals(secret("a"), secret("c"));
+        assertFalse(text(send(c, "GET", "/admin/origins", "")).contains("shop/**"));
+        assertEquals(
+                "error: This invitation is used up.\nhint: nothing was changed\n",
+                neuroctl(c, 1, "join", invitation));
+
+        for (NeurodProcess node : nodes) {
+            assertFalse(node.log().contains(token) || node.log().contains(secret("a")), node::log);
+            assertFalse(node.log().contains(" ERROR "), node::log);
+        }
+    }
+
+    @Test
+    void nodesFindEachOtherByDnsAndARemovedOneReturns() throws Exception {
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 cache\n127.0.0.2 cache\n");
+        Files.writeString(folder.resolve("secret"), "s".repeat(32));
+        int port = FreePorts.next();
+        NeurodProcess first = pod("127.0.0.1", port);
+        first.await(() -> first.log().contains("no reply from 127.0.0.2:" + port), "it waits");
+        assertEquals(200, first.get("/health/live").statusCode());
+        assertEquals(503, first.get("/health").statusCode());
+
+        pod("127.0.0.2", port);
+        nodes.forEach(JoinSlowIT::awaitHealthy);
+        assertEquals(2, members("", "127.0.0.1", port).size());
+        assertEquals(1, nodes.stream().filter(node -> node.log().contains("founding a")).count());
+
+        NeurodProcess second = nodes.get(first.log().contains("founding a") ? 1 : 0);
+        try (RaftClient client = client("", "127.0.0.1", port)) {
+            client.removeMember(2);
+        }
+        second.await(() -> second.log().contains("joined a cluster as n3"), "it joins again");
+        awaitHealthy(second);
+        assertEquals(
+                List.of("n1", "n3"),
+                members("", "127.0.0.1", port).stream().map(each -> each.substring(0, 2)).toList());
+        assertEquals(0, second.stop());
+    }
+
+    private NeurodProcess host(String name) throws IOException {
+        return launch(
+                name,
+                "--raft-listen=0.0.0.0:" + FreePorts.next(),
+                "--edge-listen=0.0.0.0:" + FreePorts.next());
+    }
+
+    private NeurodProcess pod(String address, int port) throws IOException {
+        NeurodProcess node =
+                launch(
+                        address,
+                        "--raft-listen=" + address + ":" + port,
+                        "--edge-listen=" + address + ":" + FreePorts.next(),
+                        "--raft-secret-file=" + folder.resolve("secret"),
+                        "--join=cache",
+                        "--expect=2",
+                        "-Djdk.net.hosts.file=" + folder.resolve("hosts"));
+        node.awaitReady();
+        return node;
+    }
+
+    private NeurodProcess launch(String name, String... options) throws IOException {
+        List<String> all = new ArrayList<>(List.of(options));
+        all.addAll(List.of("--data-dir=" + folder.resolve(name), "--slab-size=8m"));
+        nodes.add(NeurodProcess.launch(all.toArray(String[]::new)));
+        directories.put(nodes.getLast(), folder.resolve(name));
+        return nodes.getLast();
+    }
+
+    private static void awaitHealthy(NeurodProcess node) {
+        node.await(() -> assertDoesNotThrow(() -> isHealthy(node)), "/health returns 200");
+    }
+
+    private static boolean isHealthy(NeurodProcess node) throws InterruptedException {
+        try {
+            return node.get("/health").statusCode() == 200;
+        } catch (IOException _) {
+            return false; // It restarts with its new identity.
+        }
+    }
+
+    private String secret(String name) throws IOException {
+        return Files.readString(folder.resolve(name).resolve("secret")).strip();
+    }
+
+    private RaftClient client(String name, String host, int port) throws IOException {
+        PortSecurity security = PortSecurity.ofOperator(SharedSecret.of(List.of(secret(name))));
+        return new RaftClient(
+                new ClientConfig(
+                        List.of(new Endpoint(host, port)), Duration.ofSeconds(60), security));
+    }
+
+    /** Returns the members as the leader knows them. */
+    private List<String> members(String name, String host, int port) throws IOException {
+        try (RaftClient client = client(name, host, port)) {
+            var _ = client.get(ByteString.utf8("leader"), Consistency.LINEARIZABLE);
+            return client.members().stream()
+                    .map(each -> "n" + each.id() + " " + each.raft() + " " + each.edge())
+                    .toList();
+        }
+    }
+
+    private static String addresses(int id, NeurodProcess node) {
+        return "n%d 127.0.0.1:%d 127.0.0.1:%d".formatted(id, node.raftPort(), node.port());
+    }
+
+    private String invite(NeurodProcess node, String ttl) throws Exception {
+        Map<String, ?> request = Map.of("ttl", ttl, "uses", 1, "address", "127.0.0.1");
+        String json = text(send(node, "POST", "/admin/invite", AdminJson.write(request)));
+        return String.valueOf(AdminJson.read(json, Map.class).get("invitation"));
+    }
+
+    private HttpResponse<byte[]> join(NeurodProcess node, String invitation, String address)
+            throws Exception {
+        return send(
+                node,
+                "POST",
+                "/admin/join",
+                AdminJson.write(Map.of("invitation", invitation, "address", address)));
+    }
+
+    private void assertRejected(
+            NeurodProcess node, String invitation, String address, String reason) throws Exception {
+        HttpResponse<byte[]> response = join(node, invitation, address);
+        assertEquals(409, response.statusCode(), text(response));
+        assertTrue(text(response).contains(reason), text(response));
+    }
+
+    private HttpResponse<byte[]> send(
+            NeurodProcess node, String method, String path, String body, String... fields)
+            throws Exception {
+        List<String> all = new ArrayList<>(List.of(fields));
+        all.addAll(
+                List.of(
+                        "Authorization",
+                        "Bearer " + Files.readString(file(node, "token")).strip()));
+        return node.send(method, path, body.getBytes(UTF_8), all.toArray(String[]::new));
+    }
+
+    private Path file(NeurodProcess node, String name) {
+        return Objects.requireNonNull(directories.get(node)).resolve(name);
+    }
+
+    private static String text(HttpResponse<byte[]> response) {
+        return new String(response.body(), UTF_8).strip();
+    }
+
+    /** Runs neuroctl as on the host of a node. */
+    private String neuroctl(NeurodProcess node, int exitCode, String... arguments)
+            throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+        command.addAll(
+                List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        command.add("io.neurocache.neuroctl.Neuroctl");
+        command.addAll(List.of(arguments));
+        command.add("--edge=127.0.0.1:" + node.port());
+        ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
+        builder.environment().put("NEURO_TOKEN_FILE", file(node, "token").toString());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(exitCode, process.waitFor(), () -> output + node.log());
+        return output;
+    }
+}
