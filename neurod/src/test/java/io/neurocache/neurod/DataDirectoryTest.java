@@ -74,6 +74,15 @@ final class DataDirectoryTest {
     }
 
     @Test
+    void recordsTheHighestVersionOfTheCluster() throws Exception {
+        try (DataDirectory data = DataDirectory.open(parent)) {
+            data.raiseVersion(3);
+            data.raiseVersion(2);
+        }
+        assertEquals("neurocache-data 3\n", Files.readString(parent.resolve("VERSION")));
+    }
+
+    @Test
     void namesBothVersions() throws Exception {
         Files.writeString(parent.resolve("VERSION"), "neurocache-data 2\n");
 

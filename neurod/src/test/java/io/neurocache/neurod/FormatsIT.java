@@ -1,0 +1,230 @@
+package io.neurocache.neurod;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.base.Crc32c;
+import io.neurocache.cluster.protocol.Content;
+import io.neurocache.neurod.cluster.ClusterStore;
+import io.neurocache.neurod.config.StartException;
+import io.neurocache.neurod.config.TestSettings;
+import io.neurocache.raft.ByteString;
+import io.neurocache.edge.testing.Await;
+import io.neurocache.raft.server.VersionRange;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Starts nodes on recorded data directories, one for each cluster version. That of a released
+ * version never changes. Each has a key in its snapshot, one in its log, a configuration and an
+ * upload, and lacks secrets and {@code raft/state/}.
+ */
+@Timeout(120)
+final class FormatsIT {
+    private static final Path PROJECT = Path.of("..");
+
+    @TempDir Path data;
+
+    static IntStream versions() {
+        return IntStream.rangeClosed(VersionRange.OF_BUILD.min(), VersionRange.OF_BUILD.max());
+    }
+
+    private void unpack(int version) throws IOException {
+        InputStream recorded = getClass().getResourceAsStream("/recorded/data-" + version + ".zip");
+        assertNotNull(recorded, "record a data directory");
+        try (ZipInputStream zip = new ZipInputStream(recorded)) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = data.resolve(entry.getName());
+                Files.createDirectories(Objects.requireNonNull(file.getParent()));
+                Files.copy(zip, file);
+            }
+        }
+        Files.writeString(data.resolve("lock"), "1\n");
+    }
+
+    private Daemon daemon(Daemon.Starter starter) throws Exception {
+        Map<String, List<String>> options =
+                Map.of(
+                        "--data-dir", List.of(data.toString()),
+                        "--slab-size", List.of("8m"),
+                        "--edge-listen", List.of("127.0.0.1:0"),
+                        "--raft-listen", List.of("127.0.0.1:0"));
+        return new Daemon(
+                TestSettings.read(options, Map.of()), starter, Clock.systemUTC(), new SecureRandom());
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aNodeServesWhatEachSupportedVersionHasStored(int version) throws Exception {
+        unpack(version);
+        CompletableFuture<Node> started = new CompletableFuture<>();
+        Daemon daemon =
+                daemon((settings, config, certificates, directory, onFailure) -> {
+                    started.complete(new Node(settings, config, certificates, directory, onFailure));
+                    return started.join();
+                });
+        FutureTask<Boolean> life =
+                new FutureTask<>(() -> {
+                    daemon.run();
+                    return true;
+                });
+        Thread.ofPlatform().name("daemon").start(life);
+        try {
+            Await.until(() -> daemon.hasStarted() || life.isDone(), () -> "it does not start");
+            assertTrue(daemon.hasStarted());
+            Node node = started.join();
+            Await.until(() -> node.cluster.isLeased(node.cluster.appliedIndex()), () -> "no lease");
+            ClusterStore store = new ClusterStore(node.raft);
+            assertEquals(new Content.Value(ByteString.utf8("one")), store.read("in-snapshot"));
+            assertEquals(new Content.Value(ByteString.utf8("two")), store.read("in-log"));
+            assertTrue(node.clusterConfig.current().text().contains("recorded/**"));
+            URI upload = URI.create("http://127.0.0.1:" + node.edge.address().getPort() + "/cache/upload");
+            try (InputStream body = upload.toURL().openStream()) {
+                assertEquals("uploaded", new String(body.readAllBytes(), UTF_8));
+            }
+        } finally {
+            daemon.requestStop();
+            life.get();
+        }
+    }
+
+    /** Each file gets an older or a newer format in turn. */
+    @Test
+    void aNodeThatCannotReadAFileSaysSoAndChangesNothing() throws Exception {
+        unpack(VersionRange.OF_BUILD.min());
+        for (int format : List.of(1, 9)) {
+            assertRejected("has state format " + format, 8, format, "raft/state-0", "raft/state-1");
+            assertRejected("has log format " + format, 8, format, "raft/log-0000000001.seg");
+            assertRejected("has snapshot format " + format, 16, format, "raft/raft-1.snap");
+            assertRejected("has slab format version " + format, 8, format, "slab/slab.dat");
+        }
+        assertRejected("has cluster version 0", "VERSION", "neurocache-data 0\n".getBytes(UTF_8));
+        assertRejected("has cluster version 99", "VERSION", "neurocache-data 99\n".getBytes(UTF_8));
+
+        String record = "neurocache founding record 9";
+        int crc = Crc32c.of(ByteBuffer.wrap(record.getBytes(UTF_8)));
+        assertRejected("has record format 9", "raft/founded", "%s\ncrc32c %08x\n".formatted(record, crc).getBytes(UTF_8));
+
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(snapshot)) {
+            out.write("{\"format\":\"neurocache-kv\",\"version\":99,".getBytes(UTF_8));
+        }
+        assertRejected("has content format 99", "raft/raft-1.snap", snapshot.toByteArray());
+    }
+
+    /** Changes the number of the format, and the bytes after it so that it is no single error. */
+    private void assertRejected(String message, int offset, int format, String... files) throws Exception {
+        Map<String, Long> original = new TreeMap<>();
+        for (String file : files) {
+            original.put(file, swap(file, offset, Long.reverseBytes(format | 0x55L << 32)));
+        }
+        assertRejected(message);
+        for (Map.Entry<String, Long> each : original.entrySet()) {
+            swap(each.getKey(), offset, each.getValue());
+        }
+    }
+
+    private long swap(String name, int offset, long bytes) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(data.resolve(name).toFile(), "rw")) {
+            file.seek(offset);
+            long old = file.readLong();
+            file.seek(offset);
+            file.writeLong(bytes);
+            return old;
+        }
+    }
+
+    private void assertRejected(String message, String file, byte[] content) throws Exception {
+        byte[] original = Files.readAllBytes(data.resolve(file));
+        Files.write(data.resolve(file), content);
+        assertRejected(message);
+        Files.write(data.resolve(file), original);
+    }
+
+    private void assertRejected(String message) throws Exception {
+        Map<Path, String> before = contents();
+        Daemon daemon = daemon(Node::new);
+        daemon.requestStop();
+        StartException e = assertThrows(StartException.class, daemon::run, message);
+        assertTrue(String.valueOf(e.getMessage()).contains(message), e.getMessage());
+        assertTrue(e.hint().startsWith("nothing was changed"), e.hint());
+        assertEquals(before, contents(), message);
+    }
+
+    private Map<Path, String> contents() throws IOException {
+        Map<Path, String> contents = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                CRC32C crc = new CRC32C();
+                if (Files.isRegularFile(file)) {
+                    Files.copy(file, new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+                }
+                contents.put(file, Files.getLastModifiedTime(file) + " " + crc.getValue());
+            }
+        }
+        return contents;
+    }
+
+    @Test
+    void theReferenceListsEveryFormatWithItsNumber() throws IOException {
+        String page = Files.readString(PROJECT.resolve("docs/reference/formats.md"));
+        Set<String> listed = new TreeSet<>();
+        Pattern.compile("\\| (\\d+) \\| `(\\w+)` \\|")
+                .matcher(page)
+                .results()
+                .forEach(row -> listed.add(row.group(2) + ".java " + row.group(1)));
+
+        Pattern constant = Pattern.compile("static final \\w+ (?:FORMAT_)?VERSION = (\\d+);");
+        Set<String> defined = new TreeSet<>();
+        for (String module : List.of("slab", "raft/library", "raft/cluster", "edge", "predict", "neurod")) {
+            try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    Matcher found = constant.matcher(Files.readString(file));
+                    if (found.find()) {
+                        defined.add(file.getFileName() + " " + found.group(1));
+                    }
+                }
+            }
+        }
+        assertEquals(defined, listed);
+        String range = "This build supports cluster " + VersionRange.OF_BUILD.describe() + ".";
+        assertTrue(page.replace('\n', ' ').contains(range), range);
+    }
+}
