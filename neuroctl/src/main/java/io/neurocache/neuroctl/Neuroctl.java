@@ -126,6 +126,9 @@ public final class Neuroctl {
     }
 
     private static String hint(RaftClientException e) {
+        if (e.isSlowToConnect()) {
+            return "the nodes may be busy: try a longer --timeout, and check the firewall";
+        }
         if (e.mayHaveHappened()) {
             return "the request may have been applied; check before you retry it";
         }

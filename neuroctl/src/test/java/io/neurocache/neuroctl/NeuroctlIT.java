@@ -145,6 +145,27 @@ class NeuroctlIT {
     }
 
     @Test
+    void serversThatAreSlowToConnectAreNotSaidToBeDown(@TempDir Path folder) throws IOException {
+        Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(40));
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            String endpoints = "127.0.0.1:" + silent.getLocalPort() + ",127.0.0.1:1";
+            assertEquals(
+                    4,
+                    run(
+                            out,
+                            "get",
+                            "a",
+                            "--endpoints",
+                            endpoints,
+                            "--secret-file",
+                            secret.toString(),
+                            "--timeout",
+                            "500ms"));
+        }
+        assertTrue(err.toString(UTF_8).contains("hint: the nodes may be busy"), err::toString);
+    }
+
+    @Test
     void aClosedPipePrintsNoMessage() throws IOException {
         OutputStream broken =
                 new OutputStream() {

@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -9,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Crc32c;
 import io.neurocache.cluster.protocol.Content;
+import io.neurocache.edge.testing.Await;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.config.TestSettings;
 import io.neurocache.raft.ByteString;
-import io.neurocache.edge.testing.Await;
 import io.neurocache.raft.server.VersionRange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,7 +39,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -48,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -87,7 +84,10 @@ final class FormatsIT {
                         "--edge-listen", List.of("127.0.0.1:0"),
                         "--raft-listen", List.of("127.0.0.1:0"));
         return new Daemon(
-                TestSettings.read(options, Map.of()), starter, Clock.systemUTC(), new SecureRandom());
+                TestSettings.read(options, Map.of()),
+                starter,
+                Clock.systemUTC(),
+                new SecureRandom());
     }
 
     @ParameterizedTest
@@ -97,7 +97,8 @@ final class FormatsIT {
         CompletableFuture<Node> started = new CompletableFuture<>();
         Daemon daemon =
                 daemon((settings, config, certificates, directory, onFailure) -> {
-                    started.complete(new Node(settings, config, certificates, directory, onFailure));
+                    started.complete(
+                            new Node(settings, config, certificates, directory, onFailure));
                     return started.join();
                 });
         FutureTask<Boolean> life =
@@ -115,7 +116,9 @@ final class FormatsIT {
             assertEquals(new Content.Value(ByteString.utf8("one")), store.read("in-snapshot"));
             assertEquals(new Content.Value(ByteString.utf8("two")), store.read("in-log"));
             assertTrue(node.clusterConfig.current().text().contains("recorded/**"));
-            URI upload = URI.create("http://127.0.0.1:" + node.edge.address().getPort() + "/cache/upload");
+            URI upload =
+                    URI.create(
+                            "http://127.0.0.1:" + node.edge.address().getPort() + "/cache/upload");
             try (InputStream body = upload.toURL().openStream()) {
                 assertEquals("uploaded", new String(body.readAllBytes(), UTF_8));
             }
@@ -140,7 +143,10 @@ final class FormatsIT {
 
         String record = "neurocache founding record 9";
         int crc = Crc32c.of(ByteBuffer.wrap(record.getBytes(UTF_8)));
-        assertRejected("has record format 9", "raft/founded", "%s\ncrc32c %08x\n".formatted(record, crc).getBytes(UTF_8));
+        assertRejected(
+                "has record format 9",
+                "raft/founded",
+                "%s\ncrc32c %08x\n".formatted(record, crc).getBytes(UTF_8));
 
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(snapshot)) {
@@ -150,7 +156,8 @@ final class FormatsIT {
     }
 
     /** Changes the number of the format, and the bytes after it so that it is no single error. */
-    private void assertRejected(String message, int offset, int format, String... files) throws Exception {
+    private void assertRejected(String message, int offset, int format, String... files)
+            throws Exception {
         Map<String, Long> original = new TreeMap<>();
         for (String file : files) {
             original.put(file, swap(file, offset, Long.reverseBytes(format | 0x55L << 32)));
@@ -213,8 +220,10 @@ final class FormatsIT {
 
         Pattern constant = Pattern.compile("static final \\w+ (?:FORMAT_)?VERSION = (\\d+);");
         Set<String> defined = new TreeSet<>();
-        for (String module : List.of("slab", "raft/library", "raft/cluster", "edge", "predict", "neurod")) {
-            try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
+        for (String module :
+                List.of("slab", "raft/library", "raft/cluster", "edge", "predict", "neurod")) {
+            try (Stream<Path> files =
+                    Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     Matcher found = constant.matcher(Files.readString(file));
                     if (found.find()) {

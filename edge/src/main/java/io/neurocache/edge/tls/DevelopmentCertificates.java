@@ -138,7 +138,19 @@ public final class DevelopmentCertificates {
                 }
             }
             ServerCertificate issued = issue(files, issuer);
-            AtomicFiles.writeSecret(checked, digest(files));
+            boolean isRenewal = Files.exists(files.certificateFile());
+            try {
+                store(files, issued);
+                AtomicFiles.writeSecret(checked, digest(files));
+            } catch (IOException e) {
+                if (!isRenewal) {
+                    throw e;
+                }
+                // A node has to start on a full disk. The key is the stored one, so pins still
+                // hold.
+                LOG.warn(
+                        "cannot store the renewed {}: {}", files.certificateFile(), e.getMessage());
+            }
             LOG.info(
                     "created a development certificate for {}, valid until {}",
                     names.dnsNames(),
@@ -171,18 +183,22 @@ public final class DevelopmentCertificates {
 
     private ServerCertificate issue(Location files, Issuer issuer)
             throws IOException, GeneralSecurityException {
-        // Not at every renewal: a new signature would change the digests of all other certificates.
-        if (!isAuthorityWritten()) {
-            write(authorityFile, authority.certificates());
-        }
         KeyPair keys = keys(files);
         Instant from = clock.instant().minus(BACKDATED);
         List<X509Certificate> chain =
                 issuer.issue(keys.getPublic(), new Validity(from, from.plus(LIFETIME)));
-        String keyText = Pem.encode("PRIVATE KEY", keys.getPrivate().getEncoded());
-        AtomicFiles.writeSecret(files.keyFile(), keyText.getBytes(US_ASCII));
-        write(files.certificateFile(), chain);
         return new ServerCertificate(keys.getPrivate(), chain);
+    }
+
+    private void store(Location files, ServerCertificate issued)
+            throws IOException, GeneralSecurityException {
+        // Not at every renewal: a new signature would change the digests of all other certificates.
+        if (!isAuthorityWritten()) {
+            write(authorityFile, authority.certificates());
+        }
+        String keyText = Pem.encode("PRIVATE KEY", issued.key().getEncoded());
+        AtomicFiles.writeSecret(files.keyFile(), keyText.getBytes(US_ASCII));
+        write(files.certificateFile(), issued.chain());
     }
 
     private boolean isAuthorityWritten() throws IOException {

@@ -160,7 +160,7 @@ class StartFailuresIT {
         }
     }
 
-    private static void assumeMounted(Path at, String... options) throws Exception {
+    static void assumeMounted(Path at, String... options) throws Exception {
         String[] command = {"mount", "-t", "tmpfs"};
         String[] all = Arrays.copyOf(command, command.length + options.length + 2);
         System.arraycopy(options, 0, all, command.length, options.length);
@@ -173,7 +173,7 @@ class StartFailuresIT {
         assumeTrue(mounted, "mounting a file system is not allowed here");
     }
 
-    private static void unmount(Path at) throws Exception {
+    static void unmount(Path at) throws Exception {
         assertTrue(run("umount", "-l", at.toString()), "cannot unmount " + at);
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.cluster.client;
 
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 
 /**
  * A failed call.
@@ -75,5 +76,12 @@ public final class RaftClientException extends IOException {
     @Override
     public String getMessage() {
         return String.valueOf(super.getMessage());
+    }
+
+    /** Returns whether nothing was sent because connecting took too long. */
+    public boolean isSlowToConnect() {
+        return reason == Reason.UNREACHABLE
+                && !mayHaveHappened()
+                && getCause() instanceof SocketTimeoutException;
     }
 }

@@ -139,6 +139,9 @@ final class RequestExecutor implements AutoCloseable {
         private boolean reached;
         private boolean sent;
 
+        /** The last timeout, which shows that a server may be running. */
+        private @Nullable IOException timeout;
+
         /** Whether an earlier attempt may have been carried out, whatever later replies say. */
         private boolean mayHaveHappened;
 
@@ -232,7 +235,9 @@ final class RequestExecutor implements AutoCloseable {
                             kind, describe(e), endpoint.toString(), mayHaveHappened);
             failure.initCause(e);
             // The deadline of the call may cut the last attempt short.
-            if (!(e instanceof SocketTimeoutException)) {
+            if (e instanceof SocketTimeoutException) {
+                timeout = e;
+            } else {
                 clearServerFailure(endpoint);
             }
             // An error from a server is more useful than a failed connection to another one.
@@ -336,8 +341,11 @@ final class RequestExecutor implements AutoCloseable {
                             .collect(Collectors.joining(", "));
             RaftClientException none =
                     new RaftClientException(
-                            Reason.UNREACHABLE, "cannot connect to any endpoint", all, false);
-            none.initCause(last);
+                            Reason.UNREACHABLE,
+                            "cannot connect to any endpoint" + (timeout == null ? "" : " in time"),
+                            all,
+                            false);
+            none.initCause(timeout == null ? last : timeout);
             return none;
         }
     }

@@ -22,7 +22,8 @@ class RecordedFramesTest {
     @ParameterizedTest
     @MethodSource("versions")
     void eachFrameIsWrittenAsItWasRead(int version) throws IOException {
-        try (InputStream in = getClass().getResourceAsStream("/recorded/frames-" + version + ".txt")) {
+        try (InputStream in =
+                getClass().getResourceAsStream("/recorded/frames-" + version + ".txt")) {
             assertNotNull(in, "record the examples of protocol.md");
             for (String line : new String(in.readAllBytes(), UTF_8).lines().toList()) {
                 String[] frame = line.split(" ", 2);

@@ -169,7 +169,9 @@ class RaftPortIT {
                 List.of(
                         List.of(vote.formatted(2)),
                         List.of(hello.formatted("other", 2, 1)),
-                        List.of(hello.replace(":1,", ":2,\"minProtocol\":2,\"clusterVersion\":2,").formatted(Servers.CLUSTER, 2, 1)),
+                        List.of(
+                                hello.replace(":1,", ":2,\"minProtocol\":2,\"clusterVersion\":2,")
+                                        .formatted(Servers.CLUSTER, 2, 1)),
                         List.of(hello.formatted(Servers.CLUSTER, 2, 3)),
                         List.of(hello.formatted(Servers.CLUSTER, 1, 1)),
                         List.of(hello.formatted(Servers.CLUSTER, 2, 1), vote.formatted(3)),

@@ -1,0 +1,59 @@
+package io.neurocache.neurod.process;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node on a disk of which another program takes every block that becomes free. */
+class FullDiskSlowIT {
+    private static final byte[] BODY = Bytes.of(1, 10_000);
+
+    @TempDir Path disk;
+
+    @Test
+    void aNodeRestartsAndServesItsHits() throws Exception {
+        StartFailuresIT.assumeMounted(disk, "-o", "size=200m,mode=700");
+        try {
+            Path data = disk.resolve("data");
+            try (NeurodProcess node = NeurodProcess.start(data, "--slab-size", "8m")) {
+                assertEquals(201, node.put("/cache/a", BODY).statusCode());
+                fill();
+                assertEquals(0, node.stop());
+            }
+            // As if the node's certificate were due for renewal.
+            Files.delete(data.resolve("tls/checked"));
+            fill();
+            try (NeurodProcess node = NeurodProcess.start(data, "--slab-size", "8m")) {
+                node.awaitMetric("held", 1);
+                assertArrayEquals(BODY, node.get("/cache/a").body(), node::log);
+                node.kill();
+            }
+        } finally {
+            StartFailuresIT.unmount(disk);
+        }
+    }
+
+    private void fill() throws IOException {
+        try (OutputStream out =
+                Files.newOutputStream(
+                        disk.resolve("filler"),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND)) {
+            assertThrows(
+                    IOException.class,
+                    () -> {
+                        for (int i = 0; i <= 200; i++) {
+                            out.write(new byte[1 << 20]);
+                        }
+                    });
+        }
+    }
+}
