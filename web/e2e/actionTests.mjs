@@ -69,7 +69,7 @@ test("action: transfer leadership, and remove a member after typing its name", {
     await page.waitForSelector("text=Done.");
     assertEqual(
         JSON.parse(server.calls.at(-1).body),
-        { op: "transfer-leader", id: 2 },
+        { id: 1, op: "transferLeader", member: 2 },
         "the request",
     );
     await page.locator("dialog").getByRole("button", { name: "Close" }).click();
@@ -83,7 +83,11 @@ test("action: transfer leadership, and remove a member after typing its name", {
     await page.getByLabel(/Type/).fill("n3");
     await remove.click();
     await page.waitForSelector("text=Done.");
-    assertEqual(JSON.parse(server.calls.at(-1).body), { op: "remove", id: 3 }, "the request");
+    assertEqual(
+        JSON.parse(server.calls.at(-1).body),
+        { id: 1, op: "removeMember", member: 3 },
+        "the request",
+    );
 });
 
 test("action: a forbidden action is reported, and actions are hidden afterwards", {

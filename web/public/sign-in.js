@@ -3,6 +3,12 @@ const form = document.querySelector("form");
 const token = document.querySelector("#token");
 const problem = document.querySelector("#problem");
 
+// Others could read a token that is sent over http. The node has https on the same port.
+if (!window.isSecureContext) {
+    form.remove();
+    window.location.replace(window.location.href.replace(/^http:/, "https:"));
+}
+
 form.addEventListener("submit", async (event) => {
     event.preventDefault();
     problem.textContent = "";

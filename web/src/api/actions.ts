@@ -1,5 +1,5 @@
 import { shellQuote } from "../domain/shellQuote";
-import { type Outcome, post } from "./http";
+import { type Outcome, post, toLeader } from "./http";
 
 /** A change of the cluster: its description, the equivalent command, and the request. */
 export interface Action {
@@ -16,10 +16,6 @@ export interface Action {
 }
 
 export type PurgeScope = "key" | "tag" | "prefix";
-
-function cluster(body: Readonly<Record<string, unknown>>): Promise<Outcome<unknown>> {
-    return post("/admin/cluster", body);
-}
 
 const UNCOUNTED =
     "Removes every object with this tag on all nodes. Tags are stored only on the edges, so the number of objects is not known in advance. ";
@@ -48,7 +44,7 @@ export function prefetch(key: string): Action {
         command: `neuroctl cache prefetch ${shellQuote(key)}`,
         confirm: null,
         button: "Prefetch",
-        run: () => cluster({ op: "prefetch", keys: [key] }),
+        run: () => toLeader({ op: "prefetch", keys: [key] }),
     };
 }
 
@@ -59,7 +55,7 @@ export function transferLeader(id: number): Action {
         command: `neuroctl cluster transfer-leader ${id}`,
         confirm: null,
         button: "Transfer",
-        run: () => cluster({ op: "transfer-leader", id }),
+        run: () => toLeader({ op: "transferLeader", member: id }),
     };
 }
 
@@ -70,7 +66,7 @@ export function promote(id: number): Action {
         command: `neuroctl cluster promote ${id}`,
         confirm: null,
         button: "Promote",
-        run: () => cluster({ op: "promote", id }),
+        run: () => toLeader({ op: "promoteMember", member: id }),
     };
 }
 
@@ -82,7 +78,7 @@ export function remove(id: number, left: number): Action {
         command: `neuroctl cluster remove ${id}`,
         confirm: `n${id}`,
         button: "Remove",
-        run: () => cluster({ op: "remove", id }),
+        run: () => toLeader({ op: "removeMember", member: id }),
     };
 }
 
@@ -93,6 +89,6 @@ export function snapshot(): Action {
         command: "neuroctl snapshot save",
         confirm: null,
         button: "Take snapshot",
-        run: () => cluster({ op: "snapshot" }),
+        run: () => toLeader({ op: "snapshot" }),
     };
 }

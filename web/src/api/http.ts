@@ -51,9 +51,10 @@ function failure(status: number, body: unknown): Outcome<never> {
 }
 
 function defaultMessage(status: number): string {
-    if (status === 401) return "Sign in with the node's token first.";
+    if (status === 401) return "Sign in with a token first.";
     if (status === 403) return "This session is not allowed to do that.";
     if (status === 404) return "The node found no such resource.";
+    if (status === 424) return "The node cannot reach a leader. Try again in a moment.";
     if (status === 503) return "The node is temporarily unavailable. Try again in a moment.";
     return `The node responded with status ${status}.`;
 }
@@ -66,7 +67,19 @@ export function post(path: string, body: unknown): Promise<Outcome<unknown>> {
     });
 }
 
-export function signIn(token: string): Promise<Outcome<unknown>> {
+/** Sends a request of the Raft port to the leader. Its errors are replies with the status 200. */
+export async function toLeader(body: Readonly<Record<string, unknown>>): Promise<Outcome<unknown>> {
+    const outcome = await post("/admin/raft?to=leader", { id: 1, ...body });
+    const isError = outcome.ok && isObject(outcome.value) && isObject(outcome.value.error);
+    return isError ? failure(200, outcome.value) : outcome;
+}
+
+/** Starts a session. The token is only sent over https, or to this machine. */
+export async function signIn(token: string): Promise<Outcome<unknown>> {
+    if (!window.isSecureContext) {
+        const message = "Open this page with https. Others could read a token sent over http.";
+        return { ok: false, status: NO_RESPONSE, code: "Insecure", message };
+    }
     return call("/admin/session", {
         method: "POST",
         headers: { authorization: `Bearer ${token}` },

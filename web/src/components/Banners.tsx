@@ -71,8 +71,8 @@ function ConnectionBanner({ view }: { view: View }) {
     if (connection.phase === "unauthorized") {
         return (
             <div className="banner bad" role="alert">
-                <strong>Not signed in.</strong> Remote access to the dashboard needs the node's
-                token. Use <em>Sign in</em> above.
+                <strong>Not signed in.</strong> The dashboard needs a token. Use <em>Sign in</em>{" "}
+                above.
             </div>
         );
     }
@@ -102,7 +102,7 @@ function OtherNode({ view }: { view: View }) {
     const other = nodes.find((node) => node.id !== self && node.edge !== "" && node.up !== false);
     if (other === undefined) return null;
     return (
-        <a className="button" href={`http://${other.edge}/ui/`}>
+        <a className="button" href={`${window.location.protocol}//${other.edge}/ui/`}>
             Use {nodeName(other.id)} instead
         </a>
     );

@@ -24,8 +24,7 @@ export function SignIn({ isOpen, onClose }: { isOpen: boolean; onClose: () => vo
     return (
         <Modal isOpen={isOpen} title="Sign in to this node" onClose={onClose}>
             <p>
-                Remote access to the dashboard needs the node's token. It is in the file{" "}
-                <code>token</code> in the node's data directory.
+                The dashboard needs a token. <code>neuroctl token create</code> prints one.
             </p>
             <form onSubmit={onSubmit} className="stack">
                 <label>

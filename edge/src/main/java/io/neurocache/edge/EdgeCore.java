@@ -3,6 +3,7 @@ package io.neurocache.edge;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
 import io.neurocache.edge.access.AccessControl;
+import io.neurocache.edge.access.AccessTokens;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.Prefetcher;
 import io.neurocache.edge.cache.Refresher;
@@ -129,7 +130,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 new EdgeContext(
                         environment, limits, cluster, objectCatalog, counters, observers.cache());
 
-        accessControl = AccessControl.of(config.token(), config.listen().isLoopback(), clock);
+        accessControl =
+                new AccessControl(
+                        new AccessTokens(config.token()), config.listen().isLoopback(), clock);
         store =
                 ResponseStore.open(
                         storage.slab(), storage.policy(), observers.evictions(), counters);

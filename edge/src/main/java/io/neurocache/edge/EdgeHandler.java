@@ -110,6 +110,9 @@ final class EdgeHandler implements ExchangeHandler {
     @Override
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
+        if (isDenied(exchange, accessControl.checkTransport(request, exchange.visitor()))) {
+            return;
+        }
         UrlPath path = UrlPath.of(request.target());
         if (isKeptFromDashboard(request, path.literal())) {
             operate(exchange);
@@ -261,12 +264,16 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     private boolean isAllowed(Exchange exchange, Scope scope) {
-        AccessControl.@Nullable Denial denial =
-                accessControl.check(scope, exchange.request(), exchange::isFromOwnUser);
+        return !isDenied(
+                exchange, accessControl.check(scope, exchange.request(), exchange::isFromOwnUser));
+    }
+
+    /** Sends the denial, if there is one. */
+    private boolean isDenied(Exchange exchange, AccessControl.@Nullable Denial denial) {
         if (denial != null) {
             responses.text(exchange, denial.status(), denial.message(), denial.fields());
         }
-        return denial == null;
+        return denial != null;
     }
 
     // ---- Sites behind the edge.
@@ -334,6 +341,9 @@ final class EdgeHandler implements ExchangeHandler {
 
     private void purge(Exchange exchange, @Nullable Route route) {
         RequestHead request = exchange.request();
+        if (isDenied(exchange, accessControl.checkTransport(request, exchange.visitor()))) {
+            return;
+        }
         List<AddressRange> permitted = route == null ? List.of() : route.get(RouteKey.PURGE_FROM);
         InetAddress connection = exchange.remoteAddress().getAddress();
         InetAddress client = exchange.visitor().address();

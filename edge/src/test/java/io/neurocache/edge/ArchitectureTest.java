@@ -46,7 +46,7 @@ class ArchitectureTest {
                     insight: http rules coherence config exchange
                     environment: coherence config insight
                     tls: http address config
-                    access: environment http address config
+                    access: environment http address config exchange
                     client: http address config tls
                     client.message: http address config client
                     client.transport: address config tls

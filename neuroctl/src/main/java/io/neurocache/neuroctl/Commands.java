@@ -34,10 +34,14 @@ import io.neurocache.neuroctl.config.ConfigHistoryCommand;
 import io.neurocache.neuroctl.config.ConfigReloadCommand;
 import io.neurocache.neuroctl.config.ConfigRollbackCommand;
 import io.neurocache.neuroctl.config.ConfigViewCommand;
+import io.neurocache.neuroctl.config.SiteAddCommand;
+import io.neurocache.neuroctl.config.SiteListCommand;
+import io.neurocache.neuroctl.config.SiteRemoveCommand;
 import io.neurocache.neuroctl.context.ContextListCommand;
-import io.neurocache.neuroctl.context.ContextSetCommand;
 import io.neurocache.neuroctl.context.ContextUseCommand;
 import io.neurocache.neuroctl.context.ContextViewCommand;
+import io.neurocache.neuroctl.context.LoginCommand;
+import io.neurocache.neuroctl.context.LogoutCommand;
 import io.neurocache.neuroctl.keys.CasCommand;
 import io.neurocache.neuroctl.keys.DelCommand;
 import io.neurocache.neuroctl.keys.GetCommand;
@@ -125,6 +129,9 @@ final class Commands {
                     new Section(
                             "Sites and origins of all nodes",
                             List.of(
+                                    SiteAddCommand.class,
+                                    SiteListCommand.class,
+                                    SiteRemoveCommand.class,
                                     ConfigCheckCommand.class,
                                     ConfigApplyCommand.class,
                                     ConfigViewCommand.class,
@@ -141,9 +148,10 @@ final class Commands {
                     new Section(
                             "Settings of neuroctl",
                             List.of(
+                                    LoginCommand.class,
+                                    LogoutCommand.class,
                                     ContextListCommand.class,
                                     ContextUseCommand.class,
-                                    ContextSetCommand.class,
                                     ContextViewCommand.class,
                                     CompletionCommand.class,
                                     ManualCommand.class)));

@@ -5,12 +5,14 @@ import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.client.RaftClientException.Reason;
+import io.neurocache.cluster.client.Relay;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.NodeRelay;
 import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.command.Settings;
 import java.io.FileDescriptor;
@@ -44,6 +46,7 @@ public final class Neuroctl {
     private final Io.Terminals terminals;
     private final Map<String, String> environment;
     private Color color = Color.NEVER;
+    private boolean isRelayed;
 
     /** The hint for wrong usage, once the command is known. */
     private String helpHint = "neuroctl help lists the commands";
@@ -96,7 +99,7 @@ public final class Neuroctl {
     }
 
     /** Gives any failure an exit code and a hint. */
-    private static CommandException explain(IOException e) {
+    private CommandException explain(IOException e) {
         String message = String.valueOf(e.getMessage());
         return switch (e) {
             case CommandException known -> known;
@@ -109,11 +112,16 @@ public final class Neuroctl {
         };
     }
 
-    private static CommandException explain(RaftClientException e) {
-        if (NO_REPLY.contains(e.reason()) && EdgeClient.isHttp(e.endpoint())) {
+    private CommandException explain(RaftClientException e) {
+        if (e.getCause() instanceof Relay.NotSentException notSent
+                && notSent.getCause() instanceof CommandException known
+                && !e.mayHaveHappened()) {
+            return known;
+        }
+        if (!isRelayed && NO_REPLY.contains(e.reason()) && EdgeClient.isHttp(e.endpoint())) {
             return CommandException.failed(
                     e.endpoint() + " is the HTTP port",
-                    "use the Raft port in --endpoints, 7000 by default");
+                    "use the Raft port in --endpoints, 7000 by default, or neuroctl login");
         }
         ExitCode code =
                 switch (e.reason()) {
@@ -133,14 +141,13 @@ public final class Neuroctl {
             return "the request may have been applied; check before you retry it";
         }
         return switch (e.reason()) {
-            case UNREACHABLE ->
-                    "start a node, or use --endpoints or NEURO_ENDPOINTS to select others";
+            case UNREACHABLE -> "start a node, or select others with neuroctl login or --endpoints";
             case TIMEOUT -> "try again, with a longer --timeout if the servers are far away";
             case NO_LEADER -> "try again in a moment; neuroctl status shows the missing members";
             case OVERLOADED -> "try again in a moment";
             case UNAUTHORIZED ->
-                    "use --secret-file for the cluster's secret, or --tls-cert, --tls-key and"
-                            + " --tls-ca for certificates";
+                    "use sudo on a node, or neuroctl login; the Raft port needs --secret-file, or"
+                            + " --tls-cert, --tls-key and --tls-ca";
             case NOT_FOUND -> "neuroctl cluster members lists the members";
             case REJECTED -> "neuroctl status shows the cluster, and --help the arguments";
             case PROTOCOL_ERROR -> "use the Raft port (7000), not the HTTP port";
@@ -187,7 +194,12 @@ public final class Neuroctl {
         if (!name.equals(invocation.name()) && !settings.quiet()) {
             err.println("note: \"" + invocation.name() + "\" is \"neuroctl " + name + "\" here");
         }
-        ClientConfig config = config(settings, type.isAnnotationPresent(Action.Offline.class));
+        boolean isOffline = type.isAnnotationPresent(Action.Offline.class);
+        ClientConfig config = config(settings, isOffline);
+        isRelayed = !isOffline && !settings.urls().isEmpty();
+        if (isRelayed) {
+            config = NodeRelay.config(settings);
+        }
         try (RaftClient client = new RaftClient(config)) {
             line.<Action>getCommand()
                     .run(new Io(in, out, err, terminals, settings, config, client));

@@ -61,7 +61,7 @@ final class BrokenSettingsTest {
                     endpoints: h2:7000
                 """);
         assertEquals(0, run("context", "list"));
-        assertEquals("CURRENT  NAME  ENDPOINTS\n*        a     -\n         b     h2:7000\n", out);
+        assertEquals("CURRENT  NAME  ADDRESS\n*        a     -\n         b     h2:7000\n", out);
         assertTrue(
                 err.startsWith("warning: " + file + ":4: unknown or misplaced key \"endpoint\""),
                 err);
@@ -69,7 +69,7 @@ final class BrokenSettingsTest {
         assertEquals(2, run("get", "k"), "other commands fail");
 
         String old = Files.readString(file);
-        assertEquals(0, run("context", "set", "a", "--endpoints", "h1:7000"), err);
+        assertEquals(0, run("context", "use", "b"), err);
         assertEquals(old, Files.readString(file.resolveSibling("config.yaml.old")));
         assertEquals(0, run("context", "list"));
         assertEquals("", err);
@@ -87,19 +87,12 @@ final class BrokenSettingsTest {
     }
 
     @Test
-    void aMissingSecretFileIsAWarningInContextCommands() {
-        assertEquals(0, run("context", "set", "a", "--secret-file", "/does/not/exist"));
+    void aMissingSecretFileIsAWarningInContextCommands() throws IOException {
+        Files.writeString(file, "current: a\ncontexts:\n  a:\n    secret-file: /does/not/exist\n");
         assertEquals(0, run("context", "view", "--origin"));
         assertTrue(out.contains("/does/not/exist  context a"), out);
         assertTrue(err.contains("/does/not/exist: no such file"), err);
         assertEquals(0, run("context", "list"));
-    }
-
-    @Test
-    void aContextStoresAbsoluteFileNames() {
-        assertEquals(0, run("context", "set", "a", "--secret-file", "secret"));
-        assertEquals(0, run("context", "view", "--json"));
-        assertTrue(out.contains("\"" + Path.of("secret").toAbsolutePath() + "\""), out);
     }
 
     @Test

@@ -548,13 +548,21 @@ class NeuroctlIT {
     }
 
     @Test
-    void flagsAndEnvironmentWinOverTheContext(@TempDir Path folder) {
+    void flagsAndEnvironmentWinOverTheContext(@TempDir Path folder) throws IOException {
         environment.put("XDG_CONFIG_HOME", folder.toString());
-        assertEquals(0, run(out, "context", "set", "one", "--endpoints", "h1:7000"));
-        assertEquals(0, run(out, "context", "set", "two", "--endpoints", "h2:7000"));
+        Files.writeString(
+                Files.createDirectories(folder.resolve("neuroctl")).resolve("config.yaml"),
+                """
+                current: one
+                contexts:
+                  one:
+                    endpoints: h1:7000
+                  two:
+                    endpoints: h2:7000
+                """);
         assertEquals(0, run(out, "context", "list"));
         assertEquals(
-                "CURRENT  NAME  ENDPOINTS\n*        one   h1:7000\n         two   h2:7000\n",
+                "CURRENT  NAME  ADDRESS\n*        one   h1:7000\n         two   h2:7000\n",
                 out.toString(UTF_8));
         assertEquals(0, run(out, "context", "use", "two"));
         assertEquals("h2:7000 context two", endpoints());
@@ -567,7 +575,7 @@ class NeuroctlIT {
         environment.put("XDG_CONFIG_HOME", folder.toString());
         assertEquals(3, run(out, "context", "use", "three"));
         assertEquals(2, run(out, "get", "a", "--context", "three"));
-        assertEquals(2, run(out, "context", "set", "a b", "--endpoints", "h:1"));
+        assertEquals(2, run(out, "login", "h:1", "--name", "a b"));
     }
 
     private String endpoints(String... more) {

@@ -11,6 +11,7 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.wire.ErrorCode;
@@ -53,6 +54,7 @@ class TokenCommandsIT {
                 yield new Reply.Written(1);
             }
             case KvRequest.Cas _ -> new Reply.CasFailed(stored, "changed");
+            case ServerRequest.Members _ -> new Reply.Members(List.of());
             default -> new Reply.Purged(2, false, List.of());
         };
     }

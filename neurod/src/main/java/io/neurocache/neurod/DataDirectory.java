@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.recovery.DataFormats;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -16,6 +17,8 @@ import io.neurocache.raft.store.RaftStorage;
 import io.neurocache.raft.store.StorageException;
 import io.neurocache.slab.Slab;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -32,11 +35,14 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a node, locked by this process. It contains {@code VERSION} (the cluster
@@ -46,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the daemon's main thread; any thread may use the paths.
  */
 public final class DataDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
     private static final String VERSION_FILE = "VERSION";
     private static final String VERSION_PREFIX = "neurocache-data ";
@@ -200,6 +207,21 @@ public final class DataDirectory implements AutoCloseable {
             return all.toList();
         } catch (NoSuchFileException _) {
             return List.of();
+        }
+    }
+
+    /** Writes the address of the edge, where neuroctl on this host finds it. */
+    void writeAddress(InetSocketAddress edge) {
+        InetAddress bound = edge.getAddress();
+        String host = bound.isAnyLocalAddress() ? "127.0.0.1" : bound.getHostAddress();
+        byte[] line = (new HostPort(host, edge.getPort()) + "\n").getBytes(US_ASCII);
+        Path file = path.resolve("address");
+        try {
+            if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), line)) {
+                AtomicFiles.writePublic(file, line);
+            }
+        } catch (IOException e) {
+            LOG.warn("neuroctl may not find this node by itself: {}", reason(e));
         }
     }
 

@@ -79,6 +79,7 @@ final class Node implements AutoCloseable {
     final CertificateManager certificateManager;
     final ClusterConfig clusterConfig;
     final Joiner joiner;
+    final ClusterTokens tokens;
 
     final OperatorHandler operators;
     final NodeEvents events;
@@ -93,7 +94,6 @@ final class Node implements AutoCloseable {
 
     private final Settings settings;
     private final DataDirectory data;
-    private final ClusterTokens tokens;
     private final Models models = new Models();
     private final EvictionManager eviction;
     private final EdgeMembership membership;
@@ -156,12 +156,13 @@ final class Node implements AutoCloseable {
             membership = new EdgeMembership(raft, settings.id(), edge::replacePeers);
 
             // Applies the purges that the slab has missed.
-            tokens = new ClusterTokens(raft, edge.accessControl().tokens());
+            tokens = new ClusterTokens(raft, edge.accessControl());
             CacheUpdates updates = new CacheUpdates(cluster, membership, edge, this::purged);
             startRaft(events.raftListener(onFailure), updates);
             open.add("raft", raft::close);
             open.add("cluster version", this::recordVersion);
             open.add("lease", this::returnLease);
+            tokens.useSecret(raft.security().requireSecret());
 
             certificateManager = new CertificateManager(raft, data.tls(), Clock.systemUTC());
             open.add("certificate manager", certificateManager::close);
@@ -205,6 +206,7 @@ final class Node implements AutoCloseable {
                     wasConfigured ? settings.routes() : Routes.PENDING,
                     certificates.own(),
                     operators);
+            data.writeAddress(edge.address());
             edge.startReporting();
             prediction.followCluster();
 
@@ -419,6 +421,7 @@ final class Node implements AutoCloseable {
     void checkpoint() {
         clusterConfig.repeatReport();
         recordVersion();
+        tokens.refresh();
         eviction.saveIfDue();
         warmFromPeers();
     }

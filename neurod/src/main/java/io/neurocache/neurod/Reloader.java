@@ -339,6 +339,14 @@ final class Reloader {
      */
     private void replace(Origins next, ServerCertificates nextCertificates, PortSecurity security)
             throws IOException {
+        if (listeners != null && listeners.isEmpty()) {
+            try {
+                listen(next, nextCertificates);
+            } catch (StartException e) {
+                throw new IOException(
+                        e.getMessage() + "; " + e.hint() + "; then run neuroctl config reload", e);
+            }
+        }
         Routes routes = next.routes();
         node.edge.replace(
                 node.wasConfigured || isOpen() ? routes : Routes.PENDING, nextCertificates);
@@ -351,6 +359,7 @@ final class Reloader {
         node.cluster.setRoutes(routes);
         node.publish(next, certificates.own());
         node.raft.replaceSecurity(security);
+        node.tokens.useSecret(security.requireSecret());
         node.accessLog.ifPresent(AccessLog::reopen);
         node.metrics.health().reloaded(needsRestart(next));
         String changed = routes.all().size() + " routes, certificate and secret";
@@ -371,7 +380,7 @@ final class Reloader {
     }
 
     private boolean needsRestart(Origins next) {
-        return listeners != null && !listeners.equals(next.listeners());
+        return listeners != null && !listeners.isEmpty() && !listeners.equals(next.listeners());
     }
 
     /** Returns whether the sites are served. */
@@ -392,17 +401,26 @@ final class Reloader {
         }
         try {
             node.edge.replace(origins.routes(), certificates);
-            if (!origins.listeners().isEmpty()) {
+        } catch (IOException e) {
+            throw BindErrors.of(settings.listen(), "--edge-listen", e);
+        }
+        listen(origins, certificates);
+        node.certificateManager.configure(origins.acme(), node.raft.security().requireSecret());
+        node.markReady();
+    }
+
+    /** Binds the listeners of the sites. Once a node has some, only a restart changes them. */
+    private void listen(Origins next, ServerCertificates nextCertificates) throws StartException {
+        try {
+            if (!next.listeners().isEmpty()) {
                 List<String> bound =
                         node.edge.listenForSites(
-                                origins.listeners(), certificates, node.certificateManager);
+                                next.listeners(), nextCertificates, node.certificateManager);
                 LOG.info("sites are served on {}", String.join(", ", bound));
             }
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
-        listeners = origins.listeners();
-        node.certificateManager.configure(origins.acme(), node.raft.security().requireSecret());
-        node.markReady();
+        listeners = next.listeners();
     }
 }

@@ -16,6 +16,7 @@ import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.edge.testing.Await;
@@ -31,7 +32,9 @@ import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -257,14 +260,20 @@ final class DaemonIT {
     }
 
     @Test
-    void listenersThatAreNotOpenAreAProblem() throws Exception {
-        try (Running running = start()) {
-            apply(
-                    running.node,
-                    "{ sites: [{ hosts: localhost, origin: 'http://a', http: serve }], listen: [{"
-                            + " http: '127.0.0.1:1' }] }");
+    void theFirstListenersOpenAtOnceAndOthersAreAProblem() throws Exception {
+        String site = "{ sites: { localhost: 'http://a' }, listen: [{ http: '127.0.0.1:%d' }] }";
+        try (Running running = start();
+                ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            apply(running.node, site.formatted(taken.getLocalPort()));
+            Await.until(() -> logged("address already in use"), log.list::toString);
+            assertEquals(1, running.routes());
 
-            running.awaitReport(1, "restart it to change its listeners");
+            apply(running.node, site.formatted(FreePorts.next()));
+            running.awaitReport(2, "");
+            assertTrue(logged("sites are served on"));
+
+            apply(running.node, site.formatted(1));
+            running.awaitReport(3, "restart it to change its listeners");
             Await.until(
                     () ->
                             running.node
@@ -418,7 +427,7 @@ final class DaemonIT {
                     assertEquals(settings.limits(), config.limits());
 
                     assertTrue(Files.exists(data.tls().resolve("ca.pem")));
-                    assertTrue(config.token().matches(read(data.token())));
+                    assertEquals(AccessToken.of(read(data.token())), config.token());
                     assertEquals(2, certificates.own().chain().size(), "with the authority");
                     return new Node(settings, config, certificates, data, onFailure);
                 });

@@ -42,7 +42,7 @@ final class TokenFileTest {
         String text = Files.readString(file);
 
         assertTrue(text.matches("[A-Za-z0-9_-]{43}\n"), "256 bits in base64url");
-        assertTrue(token.matches(text.strip()));
+        assertEquals(AccessToken.of(text.strip()), token);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
@@ -64,7 +64,7 @@ final class TokenFileTest {
     void acceptsATokenSetByTheOperator() throws Exception {
         write("correct-horse-battery-staple\n", "r--------");
 
-        assertTrue(ensure().matches("correct-horse-battery-staple"));
+        assertEquals(AccessToken.of("correct-horse-battery-staple"), ensure());
     }
 
     @ParameterizedTest

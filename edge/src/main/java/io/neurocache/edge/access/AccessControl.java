@@ -3,10 +3,14 @@ package io.neurocache.edge.access;
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.http.UpstreamFields;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All other requests need a bearer token whose {@link Scope} allows them, or a {@linkplain
  * BrowserSessions session} that was started with it. Pages of other sites cannot write with a
  * session either.
+ *
+ * <p>A valid token that has crossed a network in clear text is rejected, so that its owner finds
+ * out.
  *
  * <p>A browser has a session or the privilege of this host only under the {@link DashboardHosts},
  * and pages of other sites may only link to the dashboard.
@@ -62,6 +69,13 @@ public final class AccessControl {
         private static final Denial OTHER_SITE =
                 new Denial(403, "Pages of other sites may not use this node.", Fields.EMPTY);
 
+        private static final Denial CLEAR_TEXT =
+                new Denial(
+                        403,
+                        "This token has crossed the network in clear text: revoke it, and send a"
+                                + " new one over https.",
+                        Fields.EMPTY);
+
         private static final Denial SHARED_HOST =
                 new Denial(
                         421,
@@ -88,31 +102,20 @@ public final class AccessControl {
     /**
      * Creates an access control.
      *
-     * @param browserSessions browsers that logged in with a token
      * @param trustsLoopback whether the edge listens on loopback only, so that users of this host
      *     need no token
      */
-    AccessControl(AccessTokens tokens, BrowserSessions browserSessions, boolean trustsLoopback) {
+    public AccessControl(AccessTokens tokens, boolean trustsLoopback, InstantSource clock) {
         this.tokens = tokens;
-        this.browserSessions = browserSessions;
+        this.browserSessions = new BrowserSessions(tokens, clock);
         this.trustsLoopback = trustsLoopback;
     }
 
     /**
-     * Creates an access control without any sessions.
-     *
-     * @param token the node's own token
-     * @param trustsLoopback whether the edge listens on loopback only, so that users of this host
-     *     need no token
+     * Returns one with the same tokens but no sessions, for listeners where all clients need one.
      */
-    public static AccessControl of(AccessToken token, boolean trustsLoopback, InstantSource clock) {
-        BrowserSessions sessions = new BrowserSessions(clock);
-        return new AccessControl(new AccessTokens(token), sessions, trustsLoopback);
-    }
-
-    /** Returns one with the same tokens, for listeners where every client needs one. */
     public AccessControl withoutLoopback() {
-        return new AccessControl(tokens, new BrowserSessions(browserSessions.clock()), false);
+        return new AccessControl(tokens, false, browserSessions.clock());
     }
 
     /** Replaces the routes that decide under which hosts browsers are trusted. */
@@ -154,6 +157,27 @@ public final class AccessControl {
         return granted.compareTo(needed) >= 0 ? null : Denial.forbidden(needed);
     }
 
+    /**
+     * Rejects a valid token that others may have read. It is protected by TLS to this node or to a
+     * trusted proxy, or if the client is on this host.
+     *
+     * @return null if the request has no such token
+     */
+    public @Nullable Denial checkTransport(RequestHead request, Visitor visitor) {
+        return visitor.scheme().equals("https") || !hasToken(request) || isHere(visitor.address())
+                ? null
+                : Denial.CLEAR_TEXT;
+    }
+
+    private static boolean isHere(InetAddress address) {
+        try {
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException _) {
+            return false; // Without the list of this host's addresses, TLS is required.
+        }
+    }
+
     /** Returns what a request may do; null if it has no valid token and needs one. */
     public @Nullable Scope scopeOf(RequestHead request, BooleanSupplier isOwnUser) {
         @Nullable String token = identify(request, isOwnUser);
@@ -165,11 +189,20 @@ public final class AccessControl {
      * valid.
      *
      * @param isSecure whether the browser may send the cookie over encrypted connections only
-     * @return the fields of the response
+     * @return the fields of the response; null without a token, as a session cannot prolong itself
      */
-    public Fields startSession(RequestHead request, BooleanSupplier isOwnUser, boolean isSecure) {
-        @Nullable String token = identify(request, isOwnUser);
-        return browserSessions.start(token == null ? AccessTokens.REVOKED : token, isSecure);
+    public @Nullable Fields startSession(
+            RequestHead request, BooleanSupplier isOwnUser, boolean isSecure) {
+        RequestHead bare = request.withFields(SessionCookie.removeFrom(request.fields()));
+        @Nullable String token = identify(bare, isOwnUser);
+        return token == null ? null : browserSessions.start(request, token, isSecure);
+    }
+
+    /** Returns the token of a request, unless it has none that other nodes may accept. */
+    public @Nullable String clusterToken(RequestHead request) {
+        @Nullable String secret = bearer(request);
+        @Nullable String token = secret == null ? null : tokens.find(secret);
+        return token == null || token.equals(tokens.own()) ? null : secret;
     }
 
     /** Returns whether a request has a valid token, whatever its scope. */
@@ -178,13 +211,13 @@ public final class AccessControl {
         return secret != null && tokens.find(secret) != null;
     }
 
-    /** Returns the token that authorizes a request, as {@link AccessTokens#find} does. */
+    /** Returns the hash of the token that authorizes a request. */
     private @Nullable String identify(RequestHead request, BooleanSupplier isOwnUser) {
         // What a browser sends by itself does not show that its user wants this write.
         boolean isOwnPage = request.isRead() || !hasForeignOrigin(request);
         boolean isShared = hosts.isShared(request.authority());
         if (isOwnPage && !(isShared && isFromBrowser(request)) && isLocal(request, isOwnUser)) {
-            return AccessTokens.OWN;
+            return tokens.own();
         }
         @Nullable String secret = bearer(request);
         @Nullable String token = secret == null ? null : tokens.find(secret);

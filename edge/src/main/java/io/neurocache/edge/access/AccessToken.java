@@ -1,27 +1,19 @@
 package io.neurocache.edge.access;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Tokens;
-import java.security.MessageDigest;
-import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
- * The secret that authorizes remote clients to write to the cache and to use the operator pages.
+ * A token that authorizes remote clients to write to the cache and to use the operator pages.
  *
- * <p>Immutable.
+ * @param hash the SHA-256 of its secret, in lower-case hexadecimal
  */
-public final class AccessToken {
+public record AccessToken(String hash) {
     /** The minimum length: 128 bits in base64url. */
     public static final int MIN_CHARS = 22;
 
     public static final int MAX_CHARS = 512;
-
-    private final byte[] secret;
-
-    private AccessToken(byte[] secret) {
-        this.secret = secret;
-    }
 
     /**
      * Creates a token.
@@ -38,28 +30,14 @@ public final class AccessToken {
             throw new IllegalArgumentException(
                     "a token may only contain A-Z, a-z, 0-9 and the characters -._~+/=");
         }
-        return new AccessToken(secret.getBytes(US_ASCII));
+        return new AccessToken(hashOf(secret));
     }
 
-    /** Compares a candidate with the secret, in constant time. */
-    public boolean matches(CharSequence candidate) {
-        if (candidate.length() > MAX_CHARS) {
-            return false;
-        }
-        return MessageDigest.isEqual(secret, candidate.toString().getBytes(US_ASCII));
+    static String hashOf(String secret) {
+        return HexFormat.of().formatHex(Sha256.of(secret));
     }
 
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof AccessToken token && MessageDigest.isEqual(secret, token.secret);
-    }
-
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(secret);
-    }
-
-    /** Hides the secret. */
+    /** Hides the hash. */
     @Override
     public String toString() {
         return "AccessToken[hidden]";

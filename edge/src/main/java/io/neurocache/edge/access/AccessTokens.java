@@ -1,26 +1,19 @@
 package io.neurocache.edge.access;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import io.neurocache.base.Sha256;
-import java.util.HexFormat;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens that a node accepts: its own, which may do everything, and those of the cluster, of
- * which it knows only the hashes.
+ * The tokens that a node accepts. Its own one, and those derived from the cluster's secret, may do
+ * everything. Tokens are identified by their SHA-256 in lower-case hexadecimal, which is all that
+ * the node knows of those that operators created.
  */
 public final class AccessTokens {
-    /** Represents the node's own token. */
-    static final String OWN = "";
-
-    /** Represents a token that is not valid any more. */
-    static final String REVOKED = "revoked";
-
-    private final AccessToken own;
-
-    /** By the SHA-256 of the secret, in lower-case hexadecimal. */
+    private final String own;
+    private volatile List<String> derived = List.of();
     private volatile Map<String, Scope> shared = Map.of();
 
     /** What a token allows. Each scope includes those before it. */
@@ -35,38 +28,41 @@ public final class AccessTokens {
 
     /** Creates the tokens of a node that is not in a cluster yet. */
     public AccessTokens(AccessToken own) {
-        this.own = own;
+        this.own = own.hash();
     }
 
-    /**
-     * Replaces the tokens of the cluster. Sessions that began with a missing one end.
-     *
-     * @param scopes by the SHA-256 of the secret, in lower-case hexadecimal
-     */
+    /** Replaces the tokens that operators created. Sessions that began with a missing one end. */
     public void replaceShared(Map<String, Scope> scopes) {
         shared = Map.copyOf(scopes);
     }
 
-    /** Returns the hash of a secret, or {@link #OWN}; null if the secret is not valid. */
+    /** Replaces the tokens that are derived from the cluster's secret. */
+    public void replaceDerived(List<String> secrets) {
+        derived = secrets.stream().map(AccessToken::hashOf).toList();
+    }
+
+    /** Returns the hash of the node's own token. */
+    String own() {
+        return own;
+    }
+
+    /** Returns the hash of a secret; null if the secret is not valid. */
     @Nullable String find(String secret) {
-        if (own.matches(secret)) {
-            return OWN;
-        }
         if (secret.length() > AccessToken.MAX_CHARS) {
             return null;
         }
         // The time that a lookup takes depends on the hash, which reveals nothing about the secret.
-        String hash = sha256(secret);
-        return shared.containsKey(hash) ? hash : null;
+        String hash = AccessToken.hashOf(secret);
+        return scopeOf(hash) == null ? null : hash;
     }
 
-    /** Returns what a token allows that {@link #find} returned; null if it was revoked. */
-    @Nullable Scope scopeOf(String token) {
-        return token.equals(OWN) ? Scope.ADMIN : shared.get(token);
+    /** Returns the hashes of all valid tokens. */
+    Stream<String> all() {
+        return Stream.of(List.of(own), derived, shared.keySet()).flatMap(Collection::stream);
     }
 
-    private static String sha256(String secret) {
-        byte[] hash = Sha256.of(secret.getBytes(US_ASCII));
-        return HexFormat.of().formatHex(hash);
+    /** Returns what the token with this hash allows; null if it is not valid. */
+    @Nullable Scope scopeOf(String hash) {
+        return hash.equals(own) || derived.contains(hash) ? Scope.ADMIN : shared.get(hash);
     }
 }

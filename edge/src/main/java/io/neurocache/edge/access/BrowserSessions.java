@@ -2,6 +2,7 @@ package io.neurocache.edge.access;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;
@@ -10,8 +11,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,95 +26,106 @@ import org.jspecify.annotations.Nullable;
  * host. Everything else also needs its key, which the dashboard keeps in its storage and sends in
  * the field {@value SessionCookie#KEY_FIELD}.
  *
- * <p>Keeps at most {@value #MAX_SESSIONS} sessions and drops the oldest first. A session expires
- * after 12 hours, ends when its token is revoked, and does not survive a restart.
+ * <p>Both are signatures of the session's id and its token's hash. So a session is valid on every
+ * node that has the signing key and accepts the token, for 12 hours. Nodes only keep the ids of the
+ * last {@value #MAX_ENDED} sessions that logged out; with that many, all older ones end, too.
  */
 public final class BrowserSessions {
-    static final int MAX_SESSIONS = 64;
+    static final int MAX_ENDED = 256;
     private static final Duration MAX_AGE = Duration.ofHours(12);
-    private static final int ID_BYTES = 16;
-    private static final int NAME_BYTES = 4;
 
+    /** An id is the session's end in milliseconds since the epoch, and then these bits. */
+    private static final int SERIAL_BITS = 20;
+
+    /** The start of the token's hash, the id, and the signature. */
+    private static final Pattern COOKIE =
+            Pattern.compile("(\\w{16})-([0-7]\\p{XDigit}{15})-(\\w+)");
+
+    private final AccessTokens tokens;
     private final InstantSource clock;
-    private final SecureRandom random = new SecureRandom();
 
-    /**
-     * Unique to this node: browsers send cookies to all ports of a host, where several nodes may
-     * run.
-     */
-    private final String cookie;
+    /** The first one signs. */
+    private volatile List<byte[]> keys;
 
-    /**
-     * A session.
-     *
-     * @param token as {@link AccessTokens#find} returned it
-     * @param end in milliseconds since the epoch
-     */
-    private record Session(String token, String key, long end) {}
+    private volatile Runnable onEnd = () -> {};
 
-    /** By id, the oldest first. Guarded by this. */
-    private final SequencedMap<String, Session> sessions = new LinkedHashMap<>();
+    // Guarded by this.
+    private final NavigableSet<Long> ended = new TreeSet<>();
+    private int serial;
 
-    public BrowserSessions(InstantSource clock) {
+    private record Session(String token, long id) {}
+
+    /** Creates sessions that no other instance accepts, until {@link #replaceKeys}. */
+    BrowserSessions(AccessTokens tokens, InstantSource clock) {
+        this.tokens = tokens;
         this.clock = clock;
-        this.cookie = SessionCookie.PREFIX + random(NAME_BYTES);
+        SecureRandom random = new SecureRandom();
+        byte[] key = new byte[32];
+        random.nextBytes(key);
+        this.keys = List.of(key);
+        this.serial = random.nextInt();
     }
 
     InstantSource clock() {
         return clock;
     }
 
-    private String random(int bytes) {
-        byte[] value = new byte[bytes];
-        random.nextBytes(value);
-        return HexFormat.of().formatHex(value);
+    /** Replaces the keys. The first one signs new sessions, and all are accepted. */
+    public void replaceKeys(List<byte[]> next) {
+        keys = List.copyOf(next);
+    }
+
+    /** Sets what runs after a session has logged out at this node. It must not block. */
+    public void watch(Runnable action) {
+        onEnd = action;
     }
 
     /**
      * Starts a session.
      *
-     * @param token as {@link AccessTokens#find} returned it
+     * @param token the hash of a valid token
      * @param isSecure whether the browser may send the cookie over encrypted connections only
      * @return the fields of the response, with the cookie and the key
      */
-    synchronized Fields start(String token, boolean isSecure) {
-        String id = random(ID_BYTES);
-        String key = random(ID_BYTES);
-        sessions.put(id, new Session(token, key, clock.millis() + MAX_AGE.toMillis()));
-        if (sessions.size() > MAX_SESSIONS) {
-            sessions.pollFirstEntry();
-        }
+    synchronized Fields start(RequestHead request, String token, boolean isSecure) {
+        long end = clock.millis() + MAX_AGE.toMillis();
+        long id = (end << SERIAL_BITS) + Math.floorMod(serial++, 1 << SERIAL_BITS);
+        Session session = new Session(token, id);
+        byte[] key = keys.getFirst();
+        String value = "%.16s-%016x-%s".formatted(token, id, sign(key, "cookie", session));
         return Fields.of(
                 "Set-Cookie",
-                cookie(id, MAX_AGE.toSeconds(), isSecure),
+                cookie(request, value, MAX_AGE.toSeconds(), isSecure),
                 SessionCookie.KEY_FIELD,
-                key);
+                sign(key, "key", session));
     }
 
     /** Ends the session of a request, if it has one. Returns the value of {@code Set-Cookie}. */
-    public synchronized String end(RequestHead request, boolean isSecure) {
-        sessions.remove(idOf(request.fields()));
-        return cookie("", 0, isSecure);
+    public String end(RequestHead request, boolean isSecure) {
+        Session session = find(request);
+        if (session != null) {
+            var _ = mergeEnded(Long.toString(session.id()));
+            onEnd.run();
+        }
+        return cookie(request, "", 0, isSecure);
     }
 
-    private String cookie(String value, long seconds, boolean isSecure) {
-        return cookie
-                + "="
-                + value
-                + "; Path=/; Max-Age="
-                + seconds
-                + "; HttpOnly; SameSite=Strict"
-                + (isSecure ? "; Secure" : "");
+    /** Ends the sessions whose ids are the lines of a text. Returns all ended ones in that form. */
+    public synchronized String mergeEnded(String ids) {
+        ids.lines()
+                .filter(id -> id.matches("[0-8]?\\d{1,18}"))
+                .forEach(id -> ended.add(Long.parseLong(id)));
+        while (ended.size() > MAX_ENDED) {
+            ended.removeFirst();
+        }
+        return ended.stream().map(String::valueOf).collect(Collectors.joining("\n"));
     }
 
     /** Returns the token that a request's session began with; null without its cookie and key. */
     @Nullable String tokenOf(RequestHead request) {
         Session session = find(request);
         String key = request.fields().first(SessionCookie.KEY_FIELD);
-        return session != null
-                        && key != null
-                        && MessageDigest.isEqual(
-                                key.getBytes(ISO_8859_1), session.key().getBytes(ISO_8859_1))
+        return session != null && key != null && isSigned(key, "key", session)
                 ? session.token()
                 : null;
     }
@@ -119,21 +136,59 @@ public final class BrowserSessions {
         return session == null ? null : session.token();
     }
 
-    private synchronized @Nullable Session find(RequestHead request) {
-        Session session = sessions.get(idOf(request.fields()));
-        return session != null && clock.millis() < session.end() ? session : null;
+    private @Nullable Session find(RequestHead request) {
+        Matcher cookie = COOKIE.matcher(cookieOf(request));
+        if (!cookie.matches()) {
+            return null;
+        }
+        long id = Long.parseLong(cookie.group(2), 16);
+        return tokens.all()
+                .filter(token -> token.startsWith(cookie.group(1)))
+                .map(token -> new Session(token, id))
+                .filter(session -> isSigned(cookie.group(3), "cookie", session) && !hasEnded(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private synchronized boolean hasEnded(long id) {
+        return clock.millis() >= id >> SERIAL_BITS
+                || ended.contains(id)
+                || (ended.size() == MAX_ENDED && id < ended.first());
+    }
+
+    private boolean isSigned(String signature, String purpose, Session session) {
+        byte[] shown = signature.getBytes(ISO_8859_1);
+        return keys.stream()
+                .map(key -> sign(key, purpose, session).getBytes(ISO_8859_1))
+                .anyMatch(expected -> MessageDigest.isEqual(expected, shown));
+    }
+
+    private static String sign(byte[] key, String purpose, Session session) {
+        String text = purpose + " " + session.token() + " " + session.id();
+        return HexFormat.of().formatHex(Sha256.newMac(key).doFinal(text.getBytes(ISO_8859_1)));
+    }
+
+    private static String cookie(
+            RequestHead request, String value, long seconds, boolean isSecure) {
+        return "%s%s; Path=/; Max-Age=%s; HttpOnly; SameSite=Strict%s"
+                .formatted(nameOf(request), value, seconds, isSecure ? "; Secure" : "");
+    }
+
+    /** Has the port: browsers send cookies to all ports of a host, where several nodes may run. */
+    private static String nameOf(RequestHead request) {
+        String port = request.authority().substring(request.authority().lastIndexOf(':') + 1);
+        return SessionCookie.PREFIX + (port.matches("\\d{1,5}") ? port : "0") + "=";
     }
 
     /** Returns the value of the cookie; empty without one. */
-    private String idOf(Fields fields) {
-        for (String line : fields.all("Cookie")) {
-            for (String pair : line.split(";", -1)) {
-                int equals = pair.indexOf('=');
-                if (equals > 0 && pair.substring(0, equals).trim().equals(cookie)) {
-                    return pair.substring(equals + 1).trim();
-                }
-            }
-        }
-        return "";
+    private static String cookieOf(RequestHead request) {
+        String name = nameOf(request);
+        return request.fields().all("Cookie").stream()
+                .flatMap(line -> Stream.of(line.split(";", -1)))
+                .map(String::trim)
+                .filter(pair -> pair.startsWith(name))
+                .map(pair -> pair.substring(name.length()))
+                .findFirst()
+                .orElse("");
     }
 }

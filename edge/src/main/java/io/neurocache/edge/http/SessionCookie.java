@@ -7,7 +7,7 @@ import java.util.StringJoiner;
  * be in any request.
  */
 public final class SessionCookie {
-    /** The start of its name, which is different on each node. */
+    /** The start of its name, which ends with the port. */
     public static final String PREFIX = "neurocache-session-";
 
     /** The field with the key of a session, in requests and in the response that starts it. */

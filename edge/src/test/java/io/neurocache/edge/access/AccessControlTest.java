@@ -2,12 +2,15 @@ package io.neurocache.edge.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.access.AccessTokens.Scope;
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.testing.EdgeRig;
@@ -30,8 +33,7 @@ class AccessControlTest {
 
     private final MovedClock clock = new MovedClock();
     private final AccessTokens tokens = new AccessTokens(AccessToken.of(TOKEN));
-    private final AccessControl accessControl =
-            new AccessControl(tokens, new BrowserSessions(clock), true);
+    private final AccessControl accessControl = new AccessControl(tokens, true, clock);
 
     private String key = "";
 
@@ -105,7 +107,7 @@ class AccessControlTest {
 
     @Test
     void localRequestsNeedATokenIfTheEdgeIsReachableRemotely() throws Exception {
-        AccessControl reachable = new AccessControl(tokens, new BrowserSessions(clock), false);
+        AccessControl reachable = new AccessControl(tokens, false, clock);
         RequestHead request = request("localhost:8080");
         assertEquals(UNAUTHORIZED, check(reachable, Scope.ADMIN, request, address("127.0.0.1")));
         assertEquals(UNAUTHORIZED, check(reachable, Scope.READ, request, address("127.0.0.1")));
@@ -167,7 +169,7 @@ class AccessControlTest {
 
     /** Returns the cookie of a browser that logged in with the token, and remembers the key. */
     private String cookie() {
-        return cookieOf(accessControl.sessions().start(AccessTokens.OWN, false));
+        return cookieOf(accessControl.sessions().start(request("a"), tokens.own(), false));
     }
 
     private String cookieOf(Fields started) {
@@ -292,6 +294,39 @@ class AccessControlTest {
         tokens.replaceShared(Map.of());
         assertEquals(UNAUTHORIZED, check(accessControl, needed, bearer, address("192.0.2.1")));
         assertEquals(UNAUTHORIZED, check(accessControl, needed, browser, address("192.0.2.1")));
+    }
+
+    @Test
+    void aSessionCannotStartAnother() {
+        assertNull(
+                accessControl.startSession(fromDashboard("Cookie", cookie()), () -> false, false));
+    }
+
+    @Test
+    void aTokenDerivedFromTheSecretMayDoEverything() throws Exception {
+        RequestHead bearer = request("cache.example.com", "Authorization", "Bearer " + SHARED);
+        tokens.replaceDerived(List.of("another", SHARED));
+        assertEquals(ALLOWED, mayWrite(bearer, address("192.0.2.1")));
+        assertEquals(SHARED, accessControl.clusterToken(bearer));
+        assertNull(accessControl.clusterToken(request("a", "Authorization", "Bearer " + TOKEN)));
+        tokens.replaceDerived(List.of("another"));
+        assertEquals(UNAUTHORIZED, mayWrite(bearer, address("192.0.2.1")));
+    }
+
+    /** The visitor's address and scheme are those that a trusted proxy has reported, if any. */
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.1, http, " + TOKEN + ", true",
+        "192.0.2.1, https, " + TOKEN + ", false",
+        "127.0.0.1, http, " + TOKEN + ", false",
+        "192.0.2.1, http, of-an-application, false"
+    })
+    void aTokenThatCrossedANetworkInClearTextIsRejected(
+            String from, String scheme, String token, boolean isRejected) throws Exception {
+        Visitor visitor = new Visitor(address(from), List.of(), scheme, HttpVersion.HTTP_1_1, "");
+        RequestHead request = request("a", "Authorization", "Bearer " + token);
+        AccessControl.Denial denial = accessControl.checkTransport(request, visitor);
+        assertEquals(isRejected, denial != null && denial.message().contains("revoke it"));
     }
 
     @Test

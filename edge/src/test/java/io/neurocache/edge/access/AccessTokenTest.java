@@ -1,9 +1,9 @@
 package io.neurocache.edge.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -14,11 +14,11 @@ final class AccessTokenTest {
     void matchesOnlyTheExactSecret() {
         AccessToken token = AccessToken.of(SECRET);
 
-        assertTrue(token.matches(SECRET));
-        assertFalse(token.matches(""));
-        assertFalse(token.matches(SECRET + "a"));
-        assertFalse(token.matches(SECRET.substring(1)));
-        assertFalse(token.matches("x".repeat(100_000)));
+        assertNotNull(new AccessTokens(token).find(SECRET));
+        assertNull(new AccessTokens(token).find(""));
+        assertNull(new AccessTokens(token).find(SECRET + "a"));
+        assertNull(new AccessTokens(token).find(SECRET.substring(1)));
+        assertNull(new AccessTokens(token).find("x".repeat(100_000)));
     }
 
     @Test

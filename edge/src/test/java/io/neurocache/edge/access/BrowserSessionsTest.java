@@ -3,19 +3,31 @@ package io.neurocache.edge.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.SessionCookie;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BrowserSessionsTest {
-    private static final String TOKEN = "hash";
+    private static final String TOKEN = "0123456789abcdef".repeat(4);
+    private static final byte[] KEY = {1};
 
     private final MovedClock clock = new MovedClock();
-    private final BrowserSessions browserSessions = new BrowserSessions(clock);
+    private final AccessTokens tokens = new AccessTokens(AccessToken.of("x".repeat(22)));
+    private final BrowserSessions browserSessions = node(KEY);
+
+    private BrowserSessions node(byte[]... keys) {
+        tokens.replaceShared(Map.of(TOKEN, AccessTokens.Scope.READ));
+        BrowserSessions sessions = new BrowserSessions(tokens, clock);
+        sessions.replaceKeys(List.of(keys));
+        return sessions;
+    }
 
     private static RequestHead request(String... fields) {
         return new RequestHead("GET", "http", "h", "/wire", Fields.of(fields));
@@ -39,7 +51,7 @@ class BrowserSessionsTest {
         String cookie = start(false);
         assertTrue(
                 cookie.matches(
-                        "neurocache-session-[0-9a-f]{8}=[0-9a-f]{32}; Path=/; Max-Age=43200;"
+                        "neurocache-session-0=[-0-9a-f]{98}; Path=/; Max-Age=43200;"
                                 + " HttpOnly; SameSite=Strict"),
                 cookie);
         assertTrue(start(true).endsWith("; SameSite=Strict; Secure"));
@@ -93,29 +105,59 @@ class BrowserSessionsTest {
 
     @Test
     void nodesOnOneHostUseDifferentCookies() {
-        BrowserSessions other = new BrowserSessions(clock);
+        RequestHead other = new RequestHead("GET", "http", "h:8081", "/wire", Fields.EMPTY);
         String here = pair(start(false));
-        String there = pair(other.start(TOKEN, false).value(0));
-        assertNotEquals(
-                here.substring(0, here.indexOf('=')), there.substring(0, there.indexOf('=')));
+        String there = pair(browserSessions.start(other, TOKEN, false).value(0));
+        assertTrue(there.startsWith("neurocache-session-8081="), there);
         // A browser sends both cookies to both nodes.
         String both = there + "; " + here;
         assertTrue(has(both));
-        assertTrue(TOKEN.equals(other.tokenOfCookie(request("Cookie", both))));
+        assertEquals(
+                TOKEN, browserSessions.tokenOfCookie(other.withFields(Fields.of("Cookie", both))));
     }
 
     @Test
-    void theOldestSessionIsDroppedAtTheLimit() {
+    void aSessionIsValidOnAllNodesWithTheKeyUntilItLogsOut() {
+        Fields started = browserSessions.start(request(), TOKEN, false);
+        RequestHead session =
+                request(
+                        "Cookie",
+                        pair(started.value(0)),
+                        SessionCookie.KEY_FIELD,
+                        started.value(1));
+        BrowserSessions rotating = node(new byte[] {2}, KEY);
+        assertEquals(TOKEN, rotating.tokenOf(session));
+        assertNull(node(new byte[] {2}).tokenOf(session), "another cluster");
+
+        browserSessions.end(session, false);
+        rotating.mergeEnded("not an id\n" + "9".repeat(19) + "\n" + browserSessions.mergeEnded(""));
+        assertNull(rotating.tokenOf(session));
+    }
+
+    @Test
+    void neitherTheEndNorTheKeyCanBeForgedFromTheCookie() {
+        String pair = pair(start(false));
+        String[] parts = pair.substring(pair.indexOf('=') + 1).split("-", -1);
+        assertFalse(has(pair.replace(parts[1], "7" + parts[1].substring(1))));
+        assertNull(
+                browserSessions.tokenOf(
+                        request("Cookie", pair, SessionCookie.KEY_FIELD, parts[2])));
+    }
+
+    @Test
+    void noSessionReturnsWhenTooManyHaveEnded() {
         List<String> pairs = new ArrayList<>();
-        for (int i = 0; i < BrowserSessions.MAX_SESSIONS + 1; i++) {
+        for (int i = 0; i < BrowserSessions.MAX_ENDED + 1; i++) {
+            clock.millis++;
             pairs.add(pair(start(false)));
+            browserSessions.end(request("Cookie", pairs.getLast()), false);
         }
-        assertFalse(has(pairs.getFirst()));
-        assertTrue(has(pairs.get(1)));
-        assertTrue(has(pairs.getLast()));
+        assertEquals(BrowserSessions.MAX_ENDED, browserSessions.mergeEnded("").lines().count());
+        assertTrue(pairs.stream().noneMatch(this::has));
+        assertTrue(has(pair(start(false))));
     }
 
     private String start(boolean isSecure) {
-        return browserSessions.start(TOKEN, isSecure).value(0);
+        return browserSessions.start(request(), TOKEN, isSecure).value(0);
     }
 }

@@ -1,11 +1,14 @@
 package io.neurocache.neuroctl.access;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeOption;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Settings;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -13,12 +16,13 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "token create",
-        header = "Create a token for HTTP requests to all nodes, and print it.",
+        header = "Create a token for all nodes, and print it.",
         customSynopsis = "--scope read|purge|admin [--name TEXT]",
         footer = {
             "neuroctl token create --scope purge --name \"deploy script\"",
@@ -55,10 +59,14 @@ public final class TokenCreateCommand implements Action {
         if (name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
             throw CommandException.usage("--name takes up to 100 characters on one line");
         }
+        String urls = urls(io);
         SecureRandom random = new SecureRandom();
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
-        String secret = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        String secret =
+                PREFIX
+                        + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes)
+                        + authority(io);
         String id = HexFormat.of().toHexDigits(random.nextInt());
         String scopeName = scope.name().toLowerCase(Locale.ROOT);
         String hash = HexFormat.of().formatHex(Sha256.of(secret));
@@ -72,5 +80,28 @@ public final class TokenCreateCommand implements Action {
         } catch (RaftClientException e) {
             io.info("some nodes do not accept it yet: " + e.getMessage());
         }
+        io.info("to use it on another machine: neuroctl login " + urls);
+    }
+
+    /** Returns the end of a token, by which neuroctl recognizes the nodes of this cluster. */
+    private static String authority(Io io) throws IOException {
+        String hash =
+                io.config().relay() == null
+                        ? io.settings().secret().map(each -> each.authority().hash()).orElse("")
+                        : new EdgeOption()
+                                .client(io)
+                                .json("/admin/session", AdminReply.Session.class)
+                                .ca();
+        return hash.isEmpty() ? "" : ".%.32s".formatted(hash);
+    }
+
+    /** Returns the URLs of this login, or else those of the members. */
+    private static String urls(Io io) throws IOException {
+        String own = io.settings().value(Settings.Key.URL).text();
+        String members =
+                io.edges().stream()
+                        .map(edge -> "https://" + edge.replace("0.0.0.0:", "HOST:"))
+                        .collect(Collectors.joining(","));
+        return own.isEmpty() ? members : own;
     }
 }

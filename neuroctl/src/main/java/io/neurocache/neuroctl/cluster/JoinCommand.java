@@ -39,7 +39,7 @@ public final class JoinCommand implements Action {
 
     @Override
     public void run(Io io) throws IOException {
-        EdgeClient node = edge.client(io);
+        EdgeClient node = edge.localClient(io);
         Map<String, ?> request =
                 Map.of("invitation", invitation, "address", address, "force", isForced);
         int id = post(node, "/admin/join", request).path("node").asInt();

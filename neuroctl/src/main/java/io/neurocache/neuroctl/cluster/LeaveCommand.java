@@ -23,7 +23,7 @@ public final class LeaveCommand implements Action {
 
     @Override
     public void run(Io io) throws IOException {
-        EdgeClient node = edge.client(io);
+        EdgeClient node = edge.localClient(io);
         io.confirm("the node at " + node.address() + " would drop its sites, keys and cache");
         int id =
                 JoinCommand.post(node, "/admin/leave", Map.of("force", isForced))

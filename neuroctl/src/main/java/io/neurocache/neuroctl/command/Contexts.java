@@ -1,10 +1,12 @@
 package io.neurocache.neuroctl.command;
 
+import io.neurocache.base.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,8 +21,8 @@ import java.util.Map;
  * current: production
  * contexts:
  *   production:
- *     endpoints: a.example.com:7000,b.example.com:7000
- *     secret-file: /etc/neurocache/secret
+ *     url: https://a.example.com:8080,https://b.example.com:8080
+ *     token: nc_5f0c
  * </pre>
  *
  * <p>The file is a subset of YAML: two levels of indentation, values with or without double quotes
@@ -34,7 +36,8 @@ public record Contexts(
         Map<String, Map<String, String>> byName,
         List<CommandException> errors) {
     private static final long MAX_FILE_BYTES = 64 << 10;
-    private static final String HINT = "neuroctl context set NAME --endpoints LIST writes the file";
+    private static final String MODE = "rw-------";
+    private static final String HINT = "neuroctl login writes the file";
 
     /** Reads the file. Returns no contexts if it does not exist. */
     static Contexts read(Map<String, String> environment) {
@@ -140,21 +143,32 @@ public record Contexts(
         return new Contexts(file, name, byName, errors);
     }
 
-    /**
-     * Returns a copy with values merged into a context. The first context becomes the current one.
-     */
+    /** Returns a copy in which a context has these values, and is the current one. */
     public Contexts with(String name, Map<String, String> values) {
         Map<String, Map<String, String>> all = new LinkedHashMap<>(byName);
-        Map<String, String> merged = new LinkedHashMap<>(all.getOrDefault(name, Map.of()));
-        merged.putAll(values);
-        all.put(name, merged);
-        return new Contexts(file, current.isEmpty() ? name : current, all, errors);
+        all.put(name, values);
+        return new Contexts(file, name, all, errors);
+    }
+
+    /** Returns a copy without a context. */
+    public Contexts without(String name) {
+        Map<String, Map<String, String>> all = new LinkedHashMap<>(byName);
+        all.remove(name);
+        return new Contexts(file, current.equals(name) ? "" : current, all, errors);
     }
 
     /**
-     * Writes the file atomically. If the old one had errors, it is kept as {@code config.yaml.old}.
+     * Writes the file atomically, for its owner only. If the old one had errors, it is kept as
+     * {@code config.yaml.old}.
      */
     public void write() throws IOException {
+        if (file.toString().isEmpty()) {
+            throw CommandException.failed(
+                    "there is no home directory", "set HOME or XDG_CONFIG_HOME");
+        }
+        if (Files.exists(file)) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(MODE));
+        }
         if (!errors.isEmpty() && Files.exists(file)) {
             Files.copy(
                     file,
@@ -170,6 +184,6 @@ public record Contexts(
         });
         Files.createDirectories(file.toAbsolutePath().getParent());
         byte[] text = (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
-        OutputFiles.write(file, out -> out.write(text));
+        OutputFiles.write(file, out -> out.write(text), AtomicFiles.mode(MODE));
     }
 }

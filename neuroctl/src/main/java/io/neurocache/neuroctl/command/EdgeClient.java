@@ -13,11 +13,9 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ProtocolException;
 import java.net.Proxy;
-import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -28,18 +26,23 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends HTTP requests to one edge, each on a connection of its own. It uses {@link
- * HttpURLConnection}, which loads in a quarter of the time of {@code java.net.http}.
+ * Sends HTTP requests to one edge, each on a connection of its own. A token leaves this host only
+ * over TLS, whatever the address says. It uses {@link HttpURLConnection}, which loads in a quarter
+ * of the time of {@code java.net.http}.
  */
 public final class EdgeClient {
-    private static final String HTTPS = "https://";
+    private static final Pattern ADDRESS = Pattern.compile("(https?://)?([^/]*?)(:\\d+)?/?");
     private static final CacheName NO_PAGE = CacheName.of("");
     private static final int PROBE_MILLIS = 500;
+    private static final int HEALTH_MILLIS = 2000;
     private static final int MAX_ERROR_BYTES = 1000;
     private static final int MAX_BODY_BYTES = 64 << 20;
     private static final int BUFFER_BYTES = 1 << 20;
@@ -57,23 +60,44 @@ public final class EdgeClient {
 
     private final Endpoint edge;
     private final boolean isSecure;
-    private final Io io;
-    private int timeoutMillis;
+    private final Settings settings;
+    private final int timeoutMillis;
+
+    /** The member's edge to which {@link #edge} relays requests; empty for none. */
+    private final String member;
 
     /**
      * Creates a client, but no connection.
      *
-     * @param address HOST:PORT, after {@code https://} if requests are to be encrypted
+     * @param address HOST:PORT, or a URL
      */
-    public EdgeClient(String address, Io io) throws CommandException {
-        this.isSecure = address.startsWith(HTTPS);
-        this.io = io;
-        this.timeoutMillis = (int) Math.min(Integer.MAX_VALUE, io.config().timeout().toMillis());
+    EdgeClient(String address, Settings settings) throws CommandException {
+        Matcher parts = ADDRESS.matcher(address.strip());
+        this.isSecure = parts.matches() && "https://".equals(parts.group(1));
+        this.settings = settings;
+        this.timeoutMillis = (int) settings.timeout().toMillis();
+        this.member = "";
+        String port = isSecure ? ":443" : "";
         try {
-            this.edge = Endpoint.parse(isSecure ? address.substring(HTTPS.length()) : address);
+            this.edge =
+                    Endpoint.parse(
+                            parts.matches()
+                                    ? parts.group(2)
+                                            + Objects.requireNonNullElse(parts.group(3), port)
+                                    : address);
         } catch (IllegalArgumentException e) {
-            throw CommandException.usage(String.valueOf(e.getMessage()), "--edge takes HOST:PORT");
+            throw CommandException.usage(
+                    String.valueOf(e.getMessage()),
+                    "an address is like https://a.example.com:8080");
         }
+    }
+
+    private EdgeClient(EdgeClient other, int timeoutMillis, String member) {
+        this.edge = other.edge;
+        this.isSecure = other.isSecure;
+        this.settings = other.settings;
+        this.timeoutMillis = timeoutMillis;
+        this.member = member;
     }
 
     /** Returns a client for the edge of a member. */
@@ -81,24 +105,46 @@ public final class EdgeClient {
         if (member.edge().isEmpty()) {
             throw cannotConnect(List.of("n" + member.id() + " has no HTTP address"));
         }
-        return new EdgeClient(member.edge(), io);
+        return ofMember(member.edge(), io);
     }
 
-    /** Returns a client for the first of these edges that accepts a connection. */
-    public static EdgeClient firstReachable(List<String> addresses, Io io) throws CommandException {
+    /** Returns a client for a member's edge. After a login, a node relays its requests. */
+    public static EdgeClient ofMember(String address, Io io) throws CommandException {
+        return io.config().relay() instanceof NodeRelay relay
+                ? new EdgeClient(relay.node(), relay.node().timeoutMillis, address)
+                : new EdgeClient(address, io.settings());
+    }
+
+    /** Returns a client for the first of these edges that has a leader, or else that responds. */
+    public static EdgeClient firstHealthy(List<String> addresses, Settings settings)
+            throws CommandException {
+        List<EdgeClient> leaderless = new ArrayList<>();
         List<String> errors = new ArrayList<>();
+        @Nullable CommandException permanent = null;
         for (String address : addresses) {
-            EdgeClient client = new EdgeClient(address, io);
-            try (Socket socket = new Socket()) {
-                socket.connect(
-                        new InetSocketAddress(client.edge.host(), client.edge.port()),
-                        client.timeoutMillis);
-                return client;
+            EdgeClient client = new EdgeClient(address, settings);
+            try {
+                if (addresses.size() == 1 || client.hasLeader()) {
+                    return client;
+                }
+                leaderless.add(client);
             } catch (IOException e) {
-                errors.add(address + ": " + e.getMessage());
+                if (e instanceof CommandException known && known.exitCode() != ExitCode.TRY_LATER) {
+                    permanent = known;
+                }
+                errors.add(
+                        address + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
-        throw cannotConnect(errors);
+        if (leaderless.isEmpty()) {
+            throw permanent == null ? cannotConnect(errors) : permanent;
+        }
+        return leaderless.getFirst();
+    }
+
+    private boolean hasLeader() throws IOException {
+        String health = withTimeout(Math.min(timeoutMillis, HEALTH_MILLIS)).get("/health").text();
+        return Json.parse(health).at("/checks/raft").asText().equals("ok");
     }
 
     /** Returns whether an address speaks HTTP, to explain why it ignores a Raft client. */
@@ -117,18 +163,32 @@ public final class EdgeClient {
 
     /** Returns HOST:PORT. */
     public String address() {
-        return edge.toString();
+        return member.isEmpty() ? edge.toString() : member;
     }
 
-    /** Replaces {@code --timeout} as the limit of each wait. */
+    /** Returns the URL of the edge for a browser. */
+    public String url() throws IOException {
+        boolean isPlain = !isSecure && InetAddress.getByName(edge.host()).isLoopbackAddress();
+        return (isPlain ? "http://" : "https://") + edge;
+    }
+
+    /** Returns a client with another limit of each wait than {@code --timeout}. */
     public EdgeClient withTimeout(int millis) {
-        timeoutMillis = millis;
-        return this;
+        return new EdgeClient(this, millis, member);
     }
 
-    /** Returns a path with a query of one parameter, whose value it encodes. */
-    public static String query(String path, String name, String value) {
-        return path + "?" + name + "=" + URLEncoder.encode(value, UTF_8);
+    /** Returns the milliseconds after which a relay must respond, before this client times out. */
+    String relayTimeout() {
+        return Long.toString(timeoutMillis * 9L / 10);
+    }
+
+    /** Returns a path with a query of names and values, which it encodes. */
+    public static String query(String path, String... parameters) {
+        StringJoiner query = new StringJoiner("&", path + "?", "");
+        for (int i = 0; i < parameters.length; i += 2) {
+            query.add(parameters[i] + "=" + URLEncoder.encode(parameters[i + 1], UTF_8));
+        }
+        return query.toString();
     }
 
     /** Returns the text at a path of the node; fails unless the status is 200. */
@@ -176,31 +236,55 @@ public final class EdgeClient {
             @Nullable InputStream body)
             throws IOException {
         byte[] start = body == null ? new byte[0] : body.readNBytes(BUFFER_BYTES);
-        HttpURLConnection connection;
+        // Only large bodies are streamed: the JDK then discards the message of a rejection.
+        HttpURLConnection connection =
+                connect(method, object, path, fields, start.length == BUFFER_BYTES);
+        return finish(
+                connection,
+                body == null
+                        ? null
+                        : new SequenceInputStream(new ByteArrayInputStream(start), body));
+    }
+
+    /** Opens a connection for a POST request, but sends nothing. */
+    HttpURLConnection connect(String path) throws CommandException {
+        return connect("POST", NO_PAGE, path, Map.of(), false);
+    }
+
+    private HttpURLConnection connect(
+            String method,
+            CacheName object,
+            String path,
+            Map<String, String> fields,
+            boolean isStreamed)
+            throws CommandException {
+        String relayed =
+                query("/admin/relay", "to", member, "timeout", relayTimeout(), "path", path);
         try {
-            connection = prepare(object, path);
+            HttpURLConnection connection = prepare(object, member.isEmpty() ? path : relayed);
             connection.setRequestMethod(method);
             fields.forEach(connection::setRequestProperty);
-            connection.setDoOutput(body != null);
-            if (start.length == BUFFER_BYTES) {
-                // Only large bodies are streamed: the JDK then discards the message of a rejection.
+            connection.setDoOutput(!method.equals("GET"));
+            if (isStreamed) {
                 connection.setChunkedStreamingMode(CHUNK_BYTES);
                 connection.setRequestProperty("Expect", "100-continue");
             }
             connection.connect();
+            return connection;
         } catch (CommandException e) {
             throw e;
-        } catch (SSLHandshakeException e) {
-            throw CommandException.failed(
-                            "the edge's certificate is not trusted here: " + e.getMessage(),
-                            "give the edge one from a known authority, or run this on its host")
-                    .causedBy(e);
+        } catch (SSLException e) {
+            throw EdgeTls.explain(e, edge);
         } catch (IOException e) {
             throw cannotConnect(List.of(edge + ": " + e.getMessage())).causedBy(e);
         }
+    }
+
+    /** Sends the request of an open connection. */
+    Response finish(HttpURLConnection connection, @Nullable InputStream body) throws IOException {
         try {
             if (body != null) {
-                upload(new SequenceInputStream(new ByteArrayInputStream(start), body), connection);
+                upload(body, connection);
             }
             if (connection.getResponseCode() < 0) {
                 throw notHttp();
@@ -217,23 +301,26 @@ public final class EdgeClient {
     private HttpURLConnection prepare(CacheName object, String path) throws IOException {
         // Resolved once, so that a local token cannot be sent to another host.
         InetAddress address = InetAddress.getByName(edge.host());
-        String scheme = isSecure || object.scheme().equals("https") ? "https" : "http";
-        URL url = new URL(scheme, address.getHostAddress(), edge.port(), path);
+        boolean isLocal =
+                address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        String token = settings.token(edge, isLocal);
+        if (!token.matches("[!-~]*")) {
+            throw CommandException.usage("the token is not valid", "a token is one word of ASCII");
+        }
+        boolean hasToken = !token.isEmpty() && !object.isPage();
+        boolean isTls = isSecure || object.scheme().equals("https") || (hasToken && !isLocal);
+        URL url = new URL(isTls ? "https" : "http", address.getHostAddress(), edge.port(), path);
         HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(timeoutMillis);
         connection.setReadTimeout(timeoutMillis);
         connection.setInstanceFollowRedirects(false);
         String host = object.isPage() ? object.host() : edge.toString();
         connection.setRequestProperty("Host", host);
-
-        boolean isLocal =
-                address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-        String token = object.isPage() ? "" : io.settings().token(isLocal);
-        if (!token.isEmpty()) {
+        if (hasToken) {
             connection.setRequestProperty("Authorization", "Bearer " + token);
         }
         if (connection instanceof HttpsURLConnection secure) {
-            EdgeTls.configure(secure, host, address);
+            EdgeTls.configure(secure, host, EdgeTls.trust(settings, token, isLocal));
         }
         return connection;
     }
@@ -265,7 +352,7 @@ public final class EdgeClient {
                 errors.isEmpty()
                         ? "the members have no edge addresses"
                         : "cannot connect to an edge (" + String.join("; ", errors) + ")",
-                "use --edge HOST:PORT to select one");
+                "check that neurod runs there; neuroctl login or --edge selects another node");
     }
 
     private CommandException notHttp() {
@@ -344,8 +431,8 @@ public final class EdgeClient {
                         new CommandException(
                                 ExitCode.UNAUTHORIZED,
                                 "Unauthorized: " + text,
-                                "name a file with a token in --token-file; neuroctl token create"
-                                        + " makes one");
+                                "use neuroctl login or NEURO_TOKEN, or sudo on a node; neuroctl"
+                                        + " token create makes a token");
                 case 404 ->
                         CommandException.notFound(
                                 text, "neuroctl cache ls lists the cached objects");
@@ -353,8 +440,9 @@ public final class EdgeClient {
                         new CommandException(
                                 ExitCode.CAS_FAILED,
                                 text,
-                                "neuroctl cache get prints the current object");
-                case 429, 502, 503, 504 -> CommandException.tryLater(text, "try again in a moment");
+                                "look at the current version, then try again");
+                case 424, 429, 502, 503, 504 ->
+                        CommandException.tryLater(text, "try again in a moment");
                 default ->
                         CommandException.failed(
                                 text + " (" + edge + ", status " + status + ")",

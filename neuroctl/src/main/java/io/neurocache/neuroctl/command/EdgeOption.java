@@ -17,13 +17,22 @@ public final class EdgeOption {
         return !address.isEmpty();
     }
 
-    /** Returns a client for the named edge, or else for the first member's edge that is up. */
+    /** Returns a client for the named edge, or else for the first one that has a leader. */
     public EdgeClient client(Io io) throws IOException {
-        return isGiven() ? new EdgeClient(address, io) : EdgeClient.firstReachable(io.edges(), io);
+        return !isGiven() && io.config().relay() instanceof NodeRelay relay
+                ? relay.node()
+                : EdgeClient.firstHealthy(addresses(io), io.settings());
+    }
+
+    /** Returns a client for the named edge, or else for this host's; never one of a login. */
+    public EdgeClient localClient(Io io) throws IOException {
+        String local = isGiven() ? address : io.settings().localAddress();
+        return new EdgeClient(local.isEmpty() ? "127.0.0.1:8080" : local, io.settings());
     }
 
     /** Returns the addresses from which {@link #client} chooses. */
     public List<String> addresses(Io io) throws IOException {
-        return isGiven() ? List.of(address) : io.edges();
+        List<String> known = isGiven() ? List.of(address) : io.settings().urls();
+        return known.isEmpty() ? io.edges() : known;
     }
 }

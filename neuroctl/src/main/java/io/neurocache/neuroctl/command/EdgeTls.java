@@ -1,47 +1,120 @@
 package io.neurocache.neuroctl.command;
 
+import io.neurocache.base.x509.ClusterAuthority;
+import io.neurocache.base.x509.ClusterTrust;
+import io.neurocache.base.x509.RejectingTrustManager;
+import io.neurocache.cluster.client.Endpoint;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Encrypts connections to an edge. The certificate must be valid for the host of the request, which
- * need not be the edge's address. Over loopback any certificate is accepted, because nodes create
- * their own for development and no network is in between.
+ * Encrypts connections to an edge. Its certificate must be from the cluster's CA, which a token or
+ * the secret identifies, or else from a trusted CA and valid for the host of the request, which
+ * need not be the edge's address. If none of these is set, an edge on this host may have any
+ * certificate, because no network is in between.
  */
 final class EdgeTls extends SSLSocketFactory {
+    /** A token ends with the start of the hash of its cluster's CA. */
+    private static final Pattern HASH = Pattern.compile("nc_.*\\.(\\p{XDigit}{32})");
+
     private final SSLSocketFactory sockets;
     private final String host;
-    private final boolean isLoopback;
 
-    private static final class TrustAll implements X509TrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
+    /** Decides whether a server's certificate is accepted. */
+    interface Trust {
+        void check(X509Certificate[] chain, String type, Socket socket)
+                throws GeneralSecurityException;
     }
 
-    private EdgeTls(String host, boolean isLoopback) throws GeneralSecurityException {
+    private EdgeTls(String host, Trust trust) throws GeneralSecurityException {
+        TrustManager manager =
+                new RejectingTrustManager() {
+                    @Override
+                    public void checkServerTrusted(
+                            X509Certificate[] chain, String type, Socket socket)
+                            throws CertificateException {
+                        try {
+                            trust.check(chain, type, socket);
+                        } catch (GeneralSecurityException e) {
+                            throw new CertificateException(e.getMessage(), e);
+                        }
+                    }
+                };
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, isLoopback ? new TrustManager[] {new TrustAll()} : null, null);
+        context.init(null, new TrustManager[] {manager}, null);
         this.sockets = context.getSocketFactory();
         this.host = host;
-        this.isLoopback = isLoopback;
+    }
+
+    /** Returns whom a client with these settings and this token trusts. */
+    static Trust trust(Settings settings, String token, boolean isLocal) throws IOException {
+        List<String> hashes = new ArrayList<>();
+        settings.secret().ifPresent(secret -> hashes.addAll(secret.authority().hashes()));
+        Matcher hash = HASH.matcher(token);
+        if (hash.matches()) {
+            hashes.add(hash.group(1));
+        }
+        Path file = settings.path(Settings.Key.CA);
+        if (isLocal && hashes.isEmpty() && file == null) {
+            return (_, _, _) -> {};
+        }
+        KeyStore authorities = file == null ? null : read(file);
+        return (chain, type, socket) -> {
+            if (Stream.of(chain)
+                    .map(ClusterAuthority::hashOf)
+                    .anyMatch(shown -> hashes.stream().anyMatch(shown::startsWith))) {
+                ClusterTrust.ofEdge(hashes, InstantSource.system()).checkServerTrusted(chain, type);
+            } else {
+                TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+                factory.init(authorities);
+                ((X509ExtendedTrustManager) factory.getTrustManagers()[0])
+                        .checkServerTrusted(chain, type, socket);
+            }
+        };
+    }
+
+    private static KeyStore read(Path file) throws CommandException {
+        try (InputStream in = Files.newInputStream(file)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (Certificate each :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("ca" + store.size(), each);
+            }
+            return store;
+        } catch (IOException | GeneralSecurityException e) {
+            throw CommandException.failed(
+                            "cannot read certificates in PEM from " + file,
+                            "check --ca of neuroctl login, and NEURO_CA_FILE")
+                    .causedBy(e);
+        }
     }
 
     /**
@@ -49,28 +122,50 @@ final class EdgeTls extends SSLSocketFactory {
      *
      * @param authority the host of the request, with or without a port
      */
-    static void configure(HttpsURLConnection connection, String authority, InetAddress edge)
+    static void configure(HttpsURLConnection connection, String authority, Trust trust)
             throws IOException {
-        boolean isLoopback = edge.isLoopbackAddress();
         try {
             connection.setSSLSocketFactory(
-                    new EdgeTls(authority.replaceFirst(":\\d+$", ""), isLoopback));
+                    new EdgeTls(authority.replaceFirst(":\\d+$", ""), trust));
         } catch (GeneralSecurityException e) {
             throw new IOException("TLS is not available: " + e.getMessage(), e);
         }
-        // Consulted only if the handshake has not checked the name.
-        connection.setHostnameVerifier((_, _) -> isLoopback);
+    }
+
+    /** Says in one sentence why a handshake failed. */
+    static CommandException explain(SSLException e, Endpoint edge) {
+        if (!(e.getCause() instanceof CertificateException)) {
+            return CommandException.tryLater(
+                            edge + " did not complete a TLS handshake",
+                            "use the port of --edge-listen, 8080 by default")
+                    .causedBy(e);
+        }
+        String reason = "is neither from this cluster nor from a trusted CA";
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException
+                    || cause instanceof CertificateNotYetValidException
+                    || String.valueOf(cause.getMessage()).contains("check the clocks")) {
+                reason = "is not valid now, or a clock is wrong";
+            } else if (String.valueOf(cause.getMessage())
+                    .matches("No (subject alt|name match).*")) {
+                reason = "is for another host";
+            }
+        }
+        return CommandException.failed(
+                        "the certificate of " + edge + " " + reason + ", so nothing was sent",
+                        "check the address; use a new token of this cluster, or name the CA with"
+                                + " neuroctl login --ca or NEURO_CA_FILE")
+                .causedBy(e);
     }
 
     @Override
     public Socket createSocket(Socket plain, String address, int port, boolean autoClose)
             throws IOException {
         SSLSocket socket = (SSLSocket) sockets.createSocket(plain, host, port, autoClose);
-        if (!isLoopback) {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            socket.setSSLParameters(parameters);
-        }
+        // Makes the JDK's trust manager check the host, and HttpsURLConnection leave it to that.
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
         return socket;
     }
 

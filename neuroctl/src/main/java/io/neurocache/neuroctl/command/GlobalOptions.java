@@ -93,6 +93,7 @@ public final class GlobalOptions {
     /** Returns the value of a setting on the command line; null if it is not there. */
     @Nullable String value(Settings.Key key) {
         return switch (key) {
+            case URL, TOKEN, CA -> null;
             case ENDPOINTS -> endpoints;
             case TIMEOUT -> timeout;
             case SECRET_FILE -> secretFile;

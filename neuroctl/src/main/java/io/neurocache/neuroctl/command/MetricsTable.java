@@ -21,7 +21,7 @@ public final class MetricsTable {
         List<Value> values = new ArrayList<>();
         for (Reply.Member member : io.client().members()) {
             if (!member.edge().isEmpty()) {
-                Json.flatten(new EdgeClient(member.edge(), io).metrics().at(path))
+                Json.flatten(EdgeClient.of(member, io).metrics().at(path))
                         .forEach((name, value) -> values.add(new Value(member.id(), name, value)));
             }
         }

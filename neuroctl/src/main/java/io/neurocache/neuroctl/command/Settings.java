@@ -3,16 +3,21 @@ package io.neurocache.neuroctl.command;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.raft.auth.SecurityFiles;
+import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,14 +26,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The global settings. A flag wins over the environment, which wins over the context and the
  * default.
+ *
+ * <p>With a URL, all requests go to the admin API of a node. With endpoints, they go to the Raft
+ * ports, and to the edges that those name. With neither, the URL is that of the node whose data is
+ * in {@code NEURO_DATA_DIR} or {@code /var/lib/neurocache}, if this user may read it.
  */
 public final class Settings {
     private static final String LOCAL = "127.0.0.1:7000";
+
+    private static final String PACKAGE_DATA = "/var/lib/neurocache";
 
     /** For commands that contact no server. */
     public static final ClientConfig NO_CLIENT =
             new ClientConfig(Endpoint.list(LOCAL), Duration.ofSeconds(1));
 
+    private static final int MAX_LOCAL_BYTES = 1024;
     private static final Pattern TIME = Pattern.compile("(\\d{1,7})(ms|s|m|)");
 
     private final GlobalOptions options;
@@ -39,21 +51,27 @@ public final class Settings {
 
     /** A setting that a context can store. */
     public enum Key {
-        ENDPOINTS("NEURO_ENDPOINTS", false),
-        TIMEOUT("NEURO_TIMEOUT", false),
-        SECRET_FILE("NEURO_RAFT_SECRET_FILE", true),
-        TLS_CERT("NEURO_RAFT_TLS_CERT", true),
-        TLS_KEY("NEURO_RAFT_TLS_KEY", true),
-        TLS_CA("NEURO_RAFT_TLS_CA", true),
-        TOKEN_FILE("NEURO_TOKEN_FILE", true);
+        URL("NEURO_URL"),
+        TOKEN("NEURO_TOKEN"),
+        CA("NEURO_CA_FILE"),
+        ENDPOINTS("NEURO_ENDPOINTS"),
+        TIMEOUT("NEURO_TIMEOUT"),
+        SECRET_FILE("NEURO_RAFT_SECRET_FILE"),
+        TLS_CERT("NEURO_RAFT_TLS_CERT"),
+        TLS_KEY("NEURO_RAFT_TLS_KEY"),
+        TLS_CA("NEURO_RAFT_TLS_CA"),
+        TOKEN_FILE("NEURO_TOKEN_FILE");
 
         private final String text = name().toLowerCase(Locale.ROOT).replace('_', '-');
         private final String variable;
-        private final boolean isFile;
 
-        Key(String variable, boolean isFile) {
+        Key(String variable) {
             this.variable = variable;
-            this.isFile = isFile;
+        }
+
+        /** Returns a value as it may be printed. */
+        public String show(String value) {
+            return this == TOKEN && !value.isEmpty() ? "(hidden)" : value;
         }
 
         public String text() {
@@ -74,7 +92,23 @@ public final class Settings {
         this.timeout = timeout;
         this.environment = environment;
         this.contexts = Contexts.read(environment);
-        this.context = contexts.values(contextName());
+        Map<String, String> saved = new HashMap<>(contexts.values(contextName()));
+        if (isGiven(Key.URL) || isGiven(Key.ENDPOINTS)) {
+            // The login may be for another cluster.
+            Stream.of(Key.URL, Key.TOKEN, Key.CA).forEach(key -> saved.remove(key.text));
+        }
+        this.context = saved;
+    }
+
+    private boolean isGiven(Key key) {
+        return options.value(key) != null || !environment.getOrDefault(key.variable, "").isEmpty();
+    }
+
+    /** Returns settings in which these values replace the login, to try them. */
+    public Settings withLogin(Map<Key, String> login) {
+        Map<String, String> changed = new HashMap<>(environment);
+        login.forEach((key, value) -> changed.put(key.variable, value));
+        return new Settings(options, changed, timeout);
     }
 
     /** Returns the value of a setting and its source. */
@@ -95,7 +129,7 @@ public final class Settings {
     }
 
     /** Returns the name of the selected context; empty if no context is selected. */
-    String contextName() {
+    public String contextName() {
         return options.context.isEmpty() ? contexts.current() : options.context;
     }
 
@@ -103,17 +137,29 @@ public final class Settings {
         return contexts;
     }
 
-    /** Returns the given flags, to be saved in a context. File names are made absolute. */
-    public Map<String, String> flags() {
-        Map<String, String> flags = new LinkedHashMap<>();
-        for (Key key : Key.values()) {
-            String value = options.value(key);
-            if (value != null) {
-                boolean isFile = key.isFile && !value.isEmpty();
-                flags.put(key.text, isFile ? Path.of(value).toAbsolutePath().toString() : value);
-            }
+    /** Returns the addresses of the nodes that get all requests; none to use the Raft ports. */
+    public List<String> urls() {
+        String urls = options.endpoints == null ? value(Key.URL).text() : "";
+        if (urls.isEmpty() && !isGiven(Key.ENDPOINTS) && !context.containsKey(Key.ENDPOINTS.text)) {
+            urls = localAddress();
         }
-        return flags;
+        return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
+    }
+
+    /** Returns the address of the edge of this host's node; empty if no node is found. */
+    String localAddress() {
+        return readLocal("address");
+    }
+
+    /** Follows no link, by which the node's user could make root send any file as the token. */
+    private String readLocal(String name) {
+        String directory = environment.getOrDefault("NEURO_DATA_DIR", "");
+        Path file = Path.of(directory.isEmpty() ? PACKAGE_DATA : directory, name);
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            return new String(in.readNBytes(MAX_LOCAL_BYTES), StandardCharsets.UTF_8).strip();
+        } catch (IOException _) {
+            return ""; // No node has its data there, or it belongs to another user.
+        }
     }
 
     Format format() {
@@ -132,10 +178,10 @@ public final class Settings {
     public ClientConfig client() throws IOException {
         contexts.require(contextName());
         String endpoints = value(Key.ENDPOINTS).text();
-        String timeout = value(Key.TIMEOUT).text();
         SecurityFiles security = security();
+        Duration time = timeout();
         try {
-            return new ClientConfig(Endpoint.list(endpoints), duration(timeout), security.read());
+            return new ClientConfig(Endpoint.list(endpoints), time, security.read());
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
                     String.valueOf(e.getMessage()),
@@ -148,20 +194,43 @@ public final class Settings {
         }
     }
 
+    /** Returns the token of a flag or variable; empty if none is given. */
+    public String givenToken() throws CommandException {
+        return options.tokenFile == null && isGiven(Key.TOKEN)
+                ? value(Key.TOKEN).text().strip()
+                : isGiven(Key.TOKEN_FILE) ? readToken(path(Key.TOKEN_FILE)) : "";
+    }
+
     /**
      * Returns the token for HTTP requests to an edge; empty if no token is found. Without a
      * setting, an edge on this host gets the token of the only node that this user runs here.
      */
-    String token(boolean isLocal) throws CommandException {
-        @Nullable Path file = path(Key.TOKEN_FILE);
-        if (file == null && isLocal) {
-            file = nodeToken();
+    String token(Endpoint edge, boolean isLocal) throws IOException {
+        String token = givenToken();
+        if (token.isEmpty() && edge.toString().equals(localAddress())) {
+            token = readLocal("token");
         }
-        if (file == null) {
-            return "";
+        if (token.isEmpty()) {
+            token = context.getOrDefault(Key.TOKEN.text, "");
         }
+        if (token.isEmpty()) {
+            token = readToken(path(Key.TOKEN_FILE));
+        }
+        if (token.isEmpty()) {
+            token = secret().map(secret -> secret.adminTokens().getFirst()).orElse("");
+        }
+        return token.isEmpty() && isLocal ? readToken(nodeToken()) : token;
+    }
+
+    /** Returns the cluster's secret, if a file with it is set. */
+    public Optional<SharedSecret> secret() throws IOException {
+        Path file = path(Key.SECRET_FILE);
+        return file == null ? Optional.empty() : Optional.of(SharedSecret.read(file));
+    }
+
+    private static String readToken(@Nullable Path file) throws CommandException {
         try {
-            return Files.readString(file).strip();
+            return file == null ? "" : Files.readString(file).strip();
         } catch (IOException e) {
             throw CommandException.failed(
                     "cannot read the token (" + e.getMessage() + ")",
@@ -203,7 +272,7 @@ public final class Settings {
         return new SecurityFiles(secret, null);
     }
 
-    private @Nullable Path path(Key key) throws CommandException {
+    @Nullable Path path(Key key) throws CommandException {
         Value value = value(key);
         if (value.text().isEmpty()) {
             return null;
@@ -217,11 +286,13 @@ public final class Settings {
         }
     }
 
-    private static Duration duration(String text) {
+    Duration timeout() throws CommandException {
+        String text = value(Key.TIMEOUT).text();
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
-            throw new IllegalArgumentException(
-                    "invalid time \"" + text + "\"; use a value such as 5s or 500ms");
+            throw CommandException.usage(
+                    "invalid time \"" + text + "\"; use a value such as 5s or 500ms",
+                    "check --timeout and NEURO_TIMEOUT");
         }
         long number = Long.parseLong(time.group(1));
         return switch (time.group(2)) {

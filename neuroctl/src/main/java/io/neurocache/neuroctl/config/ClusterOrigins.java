@@ -30,8 +30,25 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         if (response.status() == 404 && number.isEmpty()) {
             return new Version(0, "");
         }
+        return version(response);
+    }
+
+    private static Version version(EdgeClient.Response response) throws IOException {
         String tag = response.require(200).field("ETag", "").replace("\"", "");
         return new Version(Long.parseLong(tag), response.text());
+    }
+
+    /** Lets the node add or remove a site in the current version, and activates the result. */
+    void edit(String query) throws IOException {
+        EdgeClient.Response response = edge.get(query);
+        requireValid(response);
+        Version edited = version(response);
+        if (edited.number() == 0) {
+            io.info(
+                    "from now on all nodes use one origins.yaml instead of their own files;"
+                            + " neuroctl config view prints it");
+        }
+        activate(edited.text(), edited);
     }
 
     /**
@@ -84,9 +101,13 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         Map<String, String> fields = Map.of("If-Match", "\"" + base.number() + "\"");
         EdgeClient.Response response =
                 edge.put(PATH + query, fields, new ByteArrayInputStream(text.getBytes(UTF_8)));
+        requireValid(response);
+        return response.require(200).text();
+    }
+
+    private static void requireValid(EdgeClient.Response response) throws IOException {
         if (response.status() == 400) {
             throw CommandException.failed(response.text().strip(), "no node was changed");
         }
-        return response.require(200).text();
     }
 }

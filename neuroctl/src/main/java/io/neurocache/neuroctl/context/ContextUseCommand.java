@@ -6,7 +6,7 @@ import io.neurocache.neuroctl.command.Contexts;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "context use",
@@ -14,14 +14,16 @@ import picocli.CommandLine.Mixin;
         footer = {"neuroctl context use production", "neuroctl context use local -q"})
 @Action.Offline
 public final class ContextUseCommand implements Action {
-    @Mixin final ContextName context = new ContextName();
+    @Parameters(paramLabel = "NAME", description = "Name of the context.")
+    String name = "";
 
     @Override
     public void run(Io io) throws IOException {
-        String name = context.get();
+
         Contexts contexts = io.settings().contexts();
         if (!contexts.byName().containsKey(name)) {
-            throw CommandException.notFound("unknown context \"" + name + "\"", ContextName.HINT);
+            throw CommandException.notFound(
+                    "unknown context \"" + name + "\"", "neuroctl context list lists the contexts");
         }
         contexts.withCurrent(name).write();
         io.info("switched to context " + name);

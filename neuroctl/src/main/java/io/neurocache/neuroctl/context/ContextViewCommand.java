@@ -29,12 +29,13 @@ public final class ContextViewCommand implements Action {
         rows.add(List.of("KEY", "VALUE", hasOrigin ? "ORIGIN" : ""));
         for (Settings.Key key : Settings.Key.values()) {
             Settings.Value value = io.settings().value(key);
+            String text = key.show(value.text());
             rows.add(
                     List.of(
                             key.text(),
-                            value.text().isEmpty() ? "-" : value.text(),
+                            text.isEmpty() ? "-" : text,
                             hasOrigin ? value.origin() : ""));
-            fields.put(key.text(), value.text());
+            fields.put(key.text(), text);
             if (hasOrigin) {
                 fields.put(key.text() + "-origin", value.origin());
             }

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.net.PortUnreachableException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -158,7 +158,7 @@ public final class DoctorCommand implements Action {
                 version == health.highest(NodeStatus::maxClusterVersion),
                 "cluster version " + version,
                 "it is raised a day after the last node's upgrade, or by neuroctl cluster"
-                    + " finalize");
+                        + " finalize");
     }
 
     // ---- One node.
@@ -175,7 +175,7 @@ public final class DoctorCommand implements Action {
                 member.raft() + (isUp ? "" : ": " + raft.map(Health.Node::error).orElse("unknown")),
                 "start neurod there, and open the TCP port in its firewall");
         if (!member.edge().isEmpty()) {
-            edge(name, new EdgeClient(member.edge(), io));
+            edge(name, EdgeClient.of(member, io));
         }
         configuration(member.id(), io);
     }
@@ -183,7 +183,7 @@ public final class DoctorCommand implements Action {
     private void edge(String name, EdgeClient edge) throws IOException {
         String address = edge.address();
         try {
-            JsonNode health = Json.parse(edge.get("/health").text());
+            JsonNode health = Json.parse(edge.get("/health").require(200, 503).text());
             boolean isOk = health.path("status").asText().equals("ok");
             String reason = isOk ? "" : ": " + health.path("reason").asText();
             add(
@@ -293,7 +293,7 @@ public final class DoctorCommand implements Action {
             socket.send(new DatagramPacket(packet, packet.length));
             socket.receive(new DatagramPacket(new byte[QUIC_BYTES], QUIC_BYTES));
             return true;
-        } catch (SocketTimeoutException | PortUnreachableException _) {
+        } catch (SocketTimeoutException | SocketException _) {
             return false;
         }
     }

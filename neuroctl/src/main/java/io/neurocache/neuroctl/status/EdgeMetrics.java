@@ -52,9 +52,9 @@ record EdgeMetrics(
                             "token",
                             "warning",
                             "Edges show their numbers only with a token.",
-                            "See --token-file and neuroctl token create."));
+                            "See neuroctl login."));
 
-    private static final int TIMEOUT_MILLIS = 1000;
+    private static final int TIMEOUT_MILLIS = 2000;
 
     private static EdgeMetrics unknown(Problem... problems) {
         double none = Double.NaN;
@@ -67,7 +67,7 @@ record EdgeMetrics(
             return NONE;
         }
         try {
-            return of(new EdgeClient(edge, io).withTimeout(TIMEOUT_MILLIS).metrics());
+            return of(EdgeClient.ofMember(edge, io).withTimeout(TIMEOUT_MILLIS).metrics());
         } catch (CommandException e) {
             return e.exitCode() == ExitCode.UNAUTHORIZED ? DENIED : NONE;
         } catch (IOException e) {

@@ -255,7 +255,8 @@ record Health(List<Node> nodes, List<String> behind) {
                 new ClientConfig(
                         List.of(Endpoint.parse(address)),
                         io.config().timeout(),
-                        io.config().security());
+                        io.config().security(),
+                        io.config().relay());
         try (RaftClient client = new RaftClient(config)) {
             NodeStatus status = client.status();
             EdgeMetrics metrics = EdgeMetrics.fetch(edge, io);

@@ -85,8 +85,11 @@ public final class LogsCommand implements Action {
         for (String address : edges) {
             try {
                 long last = lastByEdge.getOrDefault(address, 0L);
-                AdminReply.Logs logs =
-                        new EdgeClient(address, io).json(path + last, AdminReply.Logs.class);
+                EdgeClient client =
+                        edge.isEmpty()
+                                ? EdgeClient.ofMember(address, io)
+                                : EdgeClient.firstHealthy(edges, io.settings());
+                AdminReply.Logs logs = client.json(path + last, AdminReply.Logs.class);
                 lines.addAll(logs.lines());
                 lastByEdge.put(address, logs.last());
                 silent.remove(address);

@@ -70,7 +70,7 @@ record SupportBundle(List<Reply.Member> members, boolean hasProfiles, Io io) {
         try {
             EdgeClient edge = EdgeClient.of(member, io);
             if (path.equals(PROFILE)) {
-                edge.withTimeout(PROFILE_TIMEOUT_MILLIS);
+                edge = edge.withTimeout(PROFILE_TIMEOUT_MILLIS);
             }
             return edge.get(path).bytes();
         } catch (CommandException e) {

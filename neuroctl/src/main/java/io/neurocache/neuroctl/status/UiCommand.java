@@ -16,6 +16,6 @@ public final class UiCommand implements Action {
 
     @Override
     public void run(Io io) throws IOException {
-        io.out().line("http://" + edge.client(io).address() + "/ui/");
+        io.out().line(edge.client(io).url() + "/ui/");
     }
 }

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class EdgeTlsIT {
         try {
             URI uri = URI.create("https://127.0.0.1:" + edge.getAddress().getPort());
             var connection = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-            EdgeTls.configure(connection, "edge", InetAddress.ofLiteral("192.0.2.1"));
+            Settings none = new Settings(new GlobalOptions(), Map.of(), "5s");
+            EdgeTls.configure(connection, "edge", EdgeTls.trust(none, "a-token", false));
             assertThrows(SSLHandshakeException.class, connection::connect);
         } finally {
             edge.stop(0);

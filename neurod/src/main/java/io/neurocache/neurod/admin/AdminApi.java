@@ -6,8 +6,9 @@ import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
-import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.RequestReader;
+import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.access.AccessControl;
 import io.neurocache.edge.access.AccessTokens.Scope;
@@ -31,6 +32,8 @@ import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.raft.wire.Frames;
+import io.neurocache.raft.wire.WireException;
 import io.neurocache.slab.SlabMap;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +63,7 @@ final class AdminApi {
 
     private final Edge edge;
     private final AccessControl accessControl;
-    private final ClusterAccess cluster;
+    private final ClusterServer cluster;
     private final EdgeMembership members;
     private final NodeEvents events;
     private final PredictionService prediction;
@@ -68,6 +71,7 @@ final class AdminApi {
     private final CatalogApi catalogApi;
     private final ConfigApi configApi;
     private final JoinApi joinApi;
+    private final RelayApi relayApi;
     private final DiagnosticsApi diagnosticsApi;
     private final ProfileApi profileApi = new ProfileApi();
     private volatile Origins origins = Origins.NONE;
@@ -88,6 +92,7 @@ final class AdminApi {
         this.catalogApi = new CatalogApi(cluster);
         this.configApi = configApi;
         this.joinApi = joinApi;
+        this.relayApi = new RelayApi(cluster, members);
         this.diagnosticsApi = new DiagnosticsApi(data);
     }
 
@@ -100,6 +105,10 @@ final class AdminApi {
         switch (path) {
             case "/admin/origins" ->
                     read(exchange, _ -> json(exchange, OriginsJson.routes(origins.routes())));
+            case "/admin/sites" ->
+                    read(
+                            exchange,
+                            _ -> json(exchange, OriginsJson.sites(origins, edge.certificates())));
             case "/admin/slab" -> read(exchange, _ -> json(exchange, slab()));
             case "/admin/top" -> read(exchange, query -> top(exchange, query));
             case "/admin/object" -> read(exchange, query -> object(exchange, query));
@@ -117,7 +126,8 @@ final class AdminApi {
                             _ -> Responses.ok(exchange, Responses.TEXT, DiagnosticsApi.threads()));
             case "/admin/profile" -> read(exchange, query -> profile(exchange, query));
             case "/admin/session" -> session(exchange);
-            case "/admin/cluster" -> post(exchange, Scope.ADMIN, body -> execute(exchange, body));
+            case "/admin/raft" -> relayToRaftPort(exchange);
+            case "/admin/relay" -> relayToEdge(exchange);
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
             case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
@@ -301,23 +311,33 @@ final class AdminApi {
         }
     }
 
+    /** Returns what a client may do, which is at least to read. */
+    private Scope scopeOf(Exchange exchange) throws RequestException {
+        require(Scope.READ, exchange);
+        Scope scope = accessControl.scopeOf(exchange.request(), exchange::isFromOwnUser);
+        return scope == null ? Scope.READ : scope; // It was revoked just now.
+    }
+
     private void session(Exchange exchange) throws RequestException {
         RequestHead request = exchange.request();
+        boolean isSecure = exchange.visitor().scheme().equals("https");
         switch (request.method()) {
             case "GET", "HEAD" -> {
-                require(Scope.READ, exchange);
-                Scope scope = accessControl.scopeOf(request, exchange::isFromOwnUser);
-                json(exchange, Map.of("scope", String.valueOf(scope).toLowerCase(Locale.ROOT)));
+                String scope = scopeOf(exchange).name().toLowerCase(Locale.ROOT);
+                String authority = cluster.security().requireSecret().authority().hash();
+                json(exchange, new AdminReply.Session(scope, authority));
             }
             case "POST" -> {
                 require(Scope.READ, exchange);
                 Fields session =
-                        accessControl.startSession(
-                                request, exchange::isFromOwnUser, exchange.secure());
+                        accessControl.startSession(request, exchange::isFromOwnUser, isSecure);
+                if (session == null) {
+                    throw new RequestException(403, "A session begins with a token.", Fields.EMPTY);
+                }
                 Responses.empty(exchange, 204, session);
             }
             case "DELETE" -> {
-                String cookie = accessControl.sessions().end(request, exchange.secure());
+                String cookie = accessControl.sessions().end(request, isSecure);
                 Responses.empty(exchange, 204, Fields.of("Set-Cookie", cookie));
             }
             default -> throw notAllowed("GET, POST or DELETE", "GET, HEAD, POST, DELETE");
@@ -333,7 +353,9 @@ final class AdminApi {
         require(Scope.ADMIN, exchange);
         Query query = Query.of(request.target());
         String base = String.valueOf(request.fields().first("If-Match")).replace("\"", "");
-        if (request.isRead()) {
+        if (request.isRead() && Stream.of("add", "remove").anyMatch(query.values()::containsKey)) {
+            configApi.propose(exchange, query);
+        } else if (request.isRead()) {
             configApi.show(exchange, query.text("version"));
         } else if (base.matches("\\d{1,18}")) {
             configApi.apply(exchange, Long.parseLong(base), query.text("dry-run").equals("true"));
@@ -381,35 +403,45 @@ final class AdminApi {
         }
     }
 
-    private void execute(Exchange exchange, byte[] body) {
-        try {
-            cluster.sendToLeader(ClusterOperation.read(body), reply -> respond(exchange, reply));
-        } catch (IOException e) {
-            error(exchange, ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+    private void relayToRaftPort(Exchange exchange) throws RequestException {
+        if (!exchange.request().method().equals("POST")) {
+            throw notAllowed("POST", "POST");
         }
+        Scope scope = scopeOf(exchange);
+        Query query = Query.of(exchange.request().target());
+        BodyAggregator.collect(
+                exchange,
+                scope == Scope.ADMIN ? Frames.MAX_COMMAND_BYTES : MAX_BODY_BYTES,
+                body -> {
+                    try {
+                        // The relay encodes it again, so a member sees only what was checked.
+                        Request request = new RequestReader().read(body, 0, body.length);
+                        require(RequestScopes.of(request), exchange);
+                        relayApi.toRaftPort(exchange, query, scope, request);
+                    } catch (WireException e) {
+                        Responses.text(exchange, 400, e.getMessage());
+                    } catch (RequestException e) {
+                        e.send(exchange);
+                    }
+                },
+                () -> Responses.text(exchange, 413, "The request is too large."));
     }
 
-    private static void respond(Exchange exchange, Reply reply) {
-        switch (reply) {
-            case Reply.Failed(ErrorCode code, String message) -> error(exchange, code, message);
-            case Reply.NotLeader(String _, String message) ->
-                    error(exchange, ErrorCode.NOT_LEADER, message);
-            default -> json(exchange, OK);
+    private void relayToEdge(Exchange exchange) throws RequestException {
+        RequestHead request = exchange.request();
+        if (!request.method().equals("GET") && !request.method().equals("POST")) {
+            throw notAllowed("GET or POST", "GET, POST");
         }
+        relayApi.toEdge(
+                exchange,
+                Query.of(request.target()),
+                scopeOf(exchange),
+                accessControl.clusterToken(request));
     }
 
+    /** Rejects an invalid request. */
     private static void error(Exchange exchange, ErrorCode code, String message) {
-        int status =
-                switch (code) {
-                    case NOT_FOUND -> 404;
-                    case INVALID_KEY, INVALID_REQUEST -> 400;
-                    case TOO_LARGE -> 413;
-                    case UNAUTHORIZED -> 403;
-                    case CAS_FAILED -> 409;
-                    case NOT_LEADER, NO_LEADER, TIMEOUT, OVERLOADED -> 503;
-                    case INTERNAL -> 500;
-                };
-        error(exchange, status, code, message);
+        error(exchange, code == ErrorCode.TOO_LARGE ? 413 : 400, code, message);
     }
 
     private static void error(Exchange exchange, int status, ErrorCode code, String message) {

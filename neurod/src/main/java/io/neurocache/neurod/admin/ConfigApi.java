@@ -11,10 +11,14 @@ import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.config.SiteEditor;
+import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,14 +70,40 @@ final class ConfigApi {
                                 404,
                                 number.isEmpty() ? "No file was applied." : "No such version.");
                     } else {
-                        Version version = found.get();
-                        Fields tag = Fields.of("ETag", "\"" + version.number() + "\"");
-                        Responses.send(
+                        send(exchange, found.get().number(), found.get().text());
+                    }
+                });
+    }
+
+    private static void send(Exchange exchange, long version, String text) {
+        Fields tag = Fields.of("ETag", "\"" + version + "\"");
+        Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
+    }
+
+    /**
+     * Sends the current version as it would be with the site in "add", or without that in "remove".
+     * Before the first version, that is this node's own file.
+     */
+    void propose(Exchange exchange, Query query) {
+        start(
+                exchange,
+                () -> {
+                    Version current = config.current();
+                    Path own = current.number() == 0 ? settings.originsFile() : null;
+                    SiteEditor file =
+                            new SiteEditor(own == null ? current.text() : Files.readString(own));
+                    try {
+                        file =
+                                query.values().containsKey("add")
+                                        ? file.add(query.text("add"), query.text("origin"))
+                                        : file.remove(query.text("remove"));
+                        String email = query.text("acme");
+                        send(
                                 exchange,
-                                200,
-                                "application/yaml",
-                                version.text().getBytes(UTF_8),
-                                tag);
+                                current.number(),
+                                (email.isEmpty() ? file : file.withAcme(email)).text());
+                    } catch (IllegalArgumentException e) {
+                        Responses.text(exchange, 400, String.valueOf(e.getMessage()));
                     }
                 });
     }

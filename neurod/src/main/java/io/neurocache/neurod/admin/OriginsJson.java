@@ -6,16 +6,42 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.tls.ServerCertificate;
+import io.neurocache.edge.tls.ServerCertificates;
+import io.neurocache.neurod.config.Origins;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
-/** Renders routes for {@code /admin/origins}. */
+/** Renders routes for {@code /admin/origins} and {@code /admin/sites}. */
 final class OriginsJson {
     private OriginsJson() {}
 
     static AdminReply.Routes routes(Routes routes) {
         return new AdminReply.Routes(routes.all().stream().map(OriginsJson::route).toList());
+    }
+
+    static AdminReply.Sites sites(Origins origins, ServerCertificates certificates) {
+        List<AdminReply.Site> sites = new ArrayList<>();
+        for (String host : new TreeSet<>(origins.routes().sites().hosts())) {
+            List<String> addresses =
+                    origins.routes().all().stream()
+                            .filter(each -> List.of(each.hosts().split(", *", -1)).contains(host))
+                            .flatMap(each -> origins(each.route()).stream())
+                            .distinct()
+                            .toList();
+            ServerCertificate used =
+                    certificates.sites() == null ? null : certificates.sites().find(host);
+            sites.add(
+                    new AdminReply.Site(
+                            host,
+                            addresses,
+                            origins.describeCertificate(
+                                    host, used == null ? certificates.own() : used)));
+        }
+        return new AdminReply.Sites(sites);
     }
 
     private static AdminReply.Route route(Routes.Listed listed) {

@@ -38,9 +38,12 @@ public final class ClusterConfig {
     /** The maximum size of a file; a value may have twice as much. */
     public static final int MAX_BYTES = 512 << 10;
 
+    /** The prefix of the keys with the reports of the nodes. */
+    public static final String NODES = "neurocache/config/nodes/";
+
     private static final String CURRENT = "neurocache/config";
     private static final String HISTORY = CURRENT + "/history/";
-    private static final String NODES = CURRENT + "/nodes/";
+
     private static final int KEPT_VERSIONS = 20;
     private static final long POLL_MILLIS = 50;
 

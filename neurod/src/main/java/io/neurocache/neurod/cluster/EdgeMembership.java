@@ -80,6 +80,12 @@ public final class EdgeMembership {
         }
     }
 
+    /** Returns whether an edge of the cluster has announced this key. */
+    public boolean hasKey(KeyFingerprint key) {
+        ByteString bytes = ByteString.wrap(key.bytes());
+        return edges.stream().anyMatch(each -> each.identity().fingerprints().contains(bytes));
+    }
+
     /** Whether an operator has drained this edge. */
     public boolean isDrained() {
         return edges.stream().anyMatch(each -> each.member() == member && each.isDrained());

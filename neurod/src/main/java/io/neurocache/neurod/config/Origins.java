@@ -95,6 +95,16 @@ public record Origins(
         return new ServerCertificates(own, new HostMap<>(byHost), new HostMap<>(authoritiesByHost));
     }
 
+    /** Says where the certificate that a host uses is from, or that it still waits for one. */
+    public String describeCertificate(String host, ServerCertificate used) {
+        boolean isOwn = used.leaf().getIssuerX500Principal().getName().contains("NeuroCache");
+        String source = OriginsText.certificate(this, host);
+        if (acme != null && acme.hosts().contains(host) && isOwn) {
+            return "waiting for one " + source + ", which checks DNS and port 80 or 443";
+        }
+        return source + (isOwn ? ", which browsers do not trust" : ", until " + used.expiresAt());
+    }
+
     /** Returns the certificate that an authority has issued; null if there is no usable one. */
     private static @Nullable ServerCertificate issued(Path file) throws IOException {
         if (!Files.exists(file)) {

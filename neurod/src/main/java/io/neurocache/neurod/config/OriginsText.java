@@ -43,7 +43,7 @@ final class OriginsText {
         return lines;
     }
 
-    private static String certificate(Origins origins, String host) {
+    static String certificate(Origins origins, String host) {
         CertificateSource.Files files = origins.certificates().find(host);
         Acme acme = origins.acme();
         if (files != null) {

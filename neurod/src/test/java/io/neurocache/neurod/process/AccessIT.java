@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.client.ClientConfig;
@@ -9,6 +10,7 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.protocol.TokenList.Token;
+import io.neurocache.edge.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
@@ -41,7 +43,7 @@ class AccessIT {
 
     @BeforeAll
     static void start() throws Exception {
-        node = NeurodProcess.start(folder.resolve("data"));
+        node = NeurodProcess.startAt(FreePorts.next(), folder.resolve("data"));
         for (String scope : SCOPES) {
             tokens = tokens.with(token(scope, scope));
         }
@@ -63,11 +65,14 @@ class AccessIT {
         return "a-secret-for-" + id;
     }
 
+    private static RaftClient client() {
+        Endpoint endpoint = new Endpoint("127.0.0.1", node.raftPort());
+        return new RaftClient(new ClientConfig(List.of(endpoint), Duration.ofSeconds(30)));
+    }
+
     /** Changes the tokens as neuroctl does: when the purge returns, all nodes use them. */
     private static void replace(TokenList changed) throws IOException {
-        Endpoint endpoint = new Endpoint("127.0.0.1", node.raftPort());
-        try (RaftClient client =
-                new RaftClient(new ClientConfig(List.of(endpoint), Duration.ofSeconds(30)))) {
+        try (RaftClient client = client()) {
             client.put(TokenList.KEY, changed.stored());
             client.purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
         }
@@ -75,12 +80,18 @@ class AccessIT {
 
     private static int status(String method, String path, boolean isRemote, String token)
             throws Exception {
+        return status(method, path, isRemote, token, "{");
+    }
+
+    private static int status(
+            String method, String path, boolean isRemote, String token, String body)
+            throws Exception {
         boolean isRead = method.equals("GET") || method.equals("HEAD");
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(node.uri(path))
                         .method(
                                 method,
-                                isRead ? BodyPublishers.noBody() : BodyPublishers.ofString("{"));
+                                isRead ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         if (isRemote) {
             request.header("X-Forwarded-For", "192.0.2.1");
         }
@@ -130,7 +141,10 @@ class AccessIT {
         "PUT, /cache/b, admin",
         "PUT, /admin/config, admin",
         "POST, /admin/annotations, purge",
-        "POST, /admin/cluster, admin"
+        "GET, /admin/sites, read",
+        "GET, /admin/config?add=a.example&origin=http://a, admin",
+        "GET, /admin/relay, read",
+        "POST, /admin/raft, read"
     })
     void everyPathNeedsItsScope(String method, String path, String needed) throws Exception {
         for (String scope : List.of("", "read", "purge", "admin")) {
@@ -149,6 +163,54 @@ class AccessIT {
 
     private static void assertAllowed(boolean isAllowed, int status, String how) {
         assertEquals(isAllowed, status != 401 && status != 403, how + ": " + status);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    read  | "op":"status"
+                    admin | "op":"entries"
+                    read  | "op":"get","key":"neurocache/config/nodes/1"
+                    purge | "op":"purge","keys":["a"]
+                    admin | "op":"get","key":"neurocache/tokens"
+                    admin | "op":"get","key":"neurocache/config"
+                    admin | "op":"scan","prefix":"neurocache/config/nodes/"
+                    admin | "op":"put","key":"a","value":"1"
+                    admin | "op":"del","key":"neurocache/config/nodes/1"
+                    admin | "op":"readSnapshot","index":1,"offset":0
+                    admin | "op":"removeMember","member":9
+                    """)
+    void everyRelayedRequestNeedsItsScope(String needed, String fields) throws Exception {
+        for (String scope : SCOPES) {
+            boolean isAllowed = SCOPES.indexOf(scope) >= SCOPES.indexOf(needed);
+            assertEquals(
+                    isAllowed ? 200 : 403,
+                    status("POST", "/admin/raft", true, scope, "{\"id\":1," + fields + "}"),
+                    scope);
+        }
+    }
+
+    @Test
+    void theRelayReachesOnlyMembersAndLendsNoRights() throws Exception {
+        String status = "{\"id\":1,\"op\":\"status\"}";
+        assertEquals(424, status("POST", "/admin/raft?to=127.0.0.1:22", true, "admin", status));
+        assertEquals(424, status("GET", "/admin/relay?to=a:80&path=/health", true, "admin"));
+        String edge;
+        try (RaftClient client = client()) {
+            edge = client.members().getFirst().edge();
+        }
+        String relay = "/admin/relay?to=" + edge + "&path=";
+        Await.until(
+                () ->
+                        assertDoesNotThrow(() -> status("GET", relay + "/metrics", true, "read"))
+                                == 200,
+                node::log);
+        assertEquals(400, status("GET", relay + "/cache/a", true, "admin"));
+        assertEquals(403, status("GET", relay + "/admin/config", true, "read"));
+        assertEquals(403, status("POST", relay + "/admin/reload", true, "purge"));
+        assertEquals(200, status("POST", relay + "/admin/reload", true, "admin"));
     }
 
     @Test

@@ -1,11 +1,12 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.edge.testing.Await;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -149,18 +150,29 @@ class DashboardIT {
 
             assertEquals(200, send(forwarded(node, "/admin/top").headers(session)).statusCode());
             HttpRequest.Builder foreign =
-                    command(forwarded(node, "/admin/cluster"), "{\"op\":\"snapshot\"}")
+                    command(
+                                    forwarded(node, "/admin/raft?to=leader"),
+                                    "{\"id\":1,\"op\":\"snapshot\"}")
                             .headers(session)
                             .header("Origin", "https://evil.example");
             assertEquals(401, send(foreign).statusCode());
             HttpRequest.Builder own =
-                    command(forwarded(node, "/admin/cluster"), "{\"op\":\"snapshot\"}")
+                    command(
+                                    forwarded(node, "/admin/raft?to=leader"),
+                                    "{\"id\":1,\"op\":\"snapshot\"}")
                             .headers(session)
                             .header("Origin", "http://127.0.0.1:" + node.port());
             assertEquals(200, send(own).statusCode());
 
             send(forwarded(node, "/admin/session").headers(session).DELETE());
             assertEquals(401, send(forwarded(node, "/admin/top").headers(session)).statusCode());
+            String ended = "{\"id\":1,\"op\":\"get\",\"key\":\"neurocache/ended-sessions\"}";
+            Await.until(
+                    () ->
+                            text(assertDoesNotThrow(() ->
+                                    send(command(request(node, "/admin/raft"), ended))))
+                                    .contains("\"value\""),
+                    () -> "the logout is not in the log");
         }
     }
 
@@ -174,21 +186,25 @@ class DashboardIT {
             int leader = cluster.leader();
             int next = (leader + 1) % 3;
             NeurodProcess follower = cluster.node(next);
-            String transfer = "{\"op\":\"transfer-leader\",\"id\":" + (next + 1) + "}";
+            String transfer = "{\"id\":1,\"op\":\"transferLeader\",\"member\":" + (next + 1) + "}";
             assertEquals(
-                    200, send(command(request(follower, "/admin/cluster"), transfer)).statusCode());
+                    200,
+                    send(command(request(follower, "/admin/raft?to=leader"), transfer))
+                            .statusCode());
             follower.await(() -> cluster.leader() == next, "the transfer");
 
             HttpResponse<byte[]> unknown =
-                    send(command(request(follower, "/admin/cluster"), "{\"op\":\"dance\"}"));
+                    send(
+                            command(
+                                    request(follower, "/admin/raft?to=leader"),
+                                    "{\"id\":1,\"op\":\"dance\"}"));
             assertEquals(400, unknown.statusCode());
-            assertTrue(text(unknown).contains("transfer-leader"), () -> text(unknown));
+            assertTrue(text(unknown).contains("unknown \"op\""), () -> text(unknown));
             HttpResponse<byte[]> nobody =
                     send(
                             command(
-                                    request(follower, "/admin/cluster"),
-                                    "{\"op\":\"remove\",\"id\":9}"));
-            assertFalse(nobody.statusCode() == 200, () -> text(nobody));
+                                    request(follower, "/admin/raft?to=leader"),
+                                    "{\"id\":1,\"op\":\"removeMember\",\"member\":9}"));
             assertTrue(text(nobody).contains("\"error\""), () -> text(nobody));
         }
     }

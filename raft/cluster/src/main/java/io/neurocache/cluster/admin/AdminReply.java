@@ -8,6 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The bodies of responses that neuroctl reads. docs/reference/http.md describes their fields. */
 public sealed interface AdminReply {
+    /**
+     * {@code /admin/session}: what the client may do.
+     *
+     * @param ca the hash of the cluster's CA
+     */
+    record Session(String scope, String ca) implements AdminReply {}
+
     /** {@code /admin/origins}: the active routes, in their order. */
     record Routes(List<Route> routes) implements AdminReply {}
 
@@ -17,6 +24,12 @@ public sealed interface AdminReply {
 
     /** A rule with its origins, and the hosts that it applies to; none for any. */
     record Route(@JsonUnwrapped Rule rule, String host, List<String> origins) {}
+
+    /** {@code /admin/sites}: the hosts of the sites. */
+    record Sites(List<Site> sites) implements AdminReply {}
+
+    /** A host, and the state of its certificate as text. */
+    record Site(String host, List<String> origins, String certificate) {}
 
     /** {@code /admin/slab}: how the pages of the slab are divided among size classes. */
     record Slab(long pageBytes, long pages, List<SizeClass> classes) implements AdminReply {}

@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.auth.PortSecurity;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a client.
@@ -12,8 +13,10 @@ import java.util.List;
  *     is used
  * @param timeout the timeout of a call including redirects and retries; 1 ms to an hour
  * @param security the secret and certificates to authenticate with
+ * @param relay carries all requests; null to connect to the Raft ports
  */
-public record ClientConfig(List<Endpoint> endpoints, Duration timeout, PortSecurity security) {
+public record ClientConfig(
+        List<Endpoint> endpoints, Duration timeout, PortSecurity security, @Nullable Relay relay) {
     /** The maximum number of endpoints; no Raft cluster has more servers. */
     public static final int MAX_ENDPOINTS = 64;
 
@@ -22,6 +25,11 @@ public record ClientConfig(List<Endpoint> endpoints, Duration timeout, PortSecur
     /** Creates a configuration for servers without authentication. */
     public ClientConfig(List<Endpoint> endpoints, Duration timeout) {
         this(endpoints, timeout, PortSecurity.NONE);
+    }
+
+    /** Creates a configuration for the Raft ports of servers. */
+    public ClientConfig(List<Endpoint> endpoints, Duration timeout, PortSecurity security) {
+        this(endpoints, timeout, security, null);
     }
 
     public ClientConfig {

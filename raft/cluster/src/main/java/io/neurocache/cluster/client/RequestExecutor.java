@@ -18,6 +18,7 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -97,6 +98,20 @@ final class RequestExecutor implements AutoCloseable {
         };
     }
 
+    static String describe(IOException e) {
+        return switch (e) {
+            case AuthException _, UnknownHostException _, Relay.NotSentException _ ->
+                    String.valueOf(e.getMessage());
+            case ConnectException _ -> "connection refused";
+            case NoRouteToHostException _ -> "no route to host";
+            case SocketTimeoutException _ -> "no reply in time";
+            case SSLHandshakeException _ ->
+                    ClusterTls.distrust(e).orElse("TLS handshake failed: " + e.getMessage());
+            case WireException _ -> "the server does not speak the NeuroCache protocol";
+            default -> "connection failed: " + e.getMessage();
+        };
+    }
+
     private static void pause(long millis) throws IOException {
         try {
             Thread.sleep(millis);
@@ -108,6 +123,20 @@ final class RequestExecutor implements AutoCloseable {
 
     private Reply exchange(Endpoint endpoint, Request request, long deadline, Round round)
             throws IOException {
+        Relay relay = config.relay();
+        if (relay != null) {
+            current = endpoint;
+            round.sent = true;
+            try {
+                Duration left = Duration.ofNanos(deadline - System.nanoTime());
+                return relay.exchange(endpoint, request, left);
+            } catch (Relay.NotSentException e) {
+                round.sent = false;
+                throw e;
+            } finally {
+                round.reached |= round.sent;
+            }
+        }
         Connection open = connection;
         if (open == null || !open.isOpen() || !endpoint.equals(current)) {
             close();
@@ -225,6 +254,7 @@ final class RequestExecutor implements AutoCloseable {
             mayHaveHappened |= sent && !isRead() && !(e instanceof SSLHandshakeException);
             Reason kind =
                     switch (e) {
+                        case Relay.NotSentException notSent -> notSent.reason;
                         case WireException _ -> Reason.PROTOCOL_ERROR;
                         case AuthException _, SSLHandshakeException _ -> Reason.UNAUTHORIZED;
                         case SocketTimeoutException _ when sent -> Reason.TIMEOUT;
@@ -269,19 +299,6 @@ final class RequestExecutor implements AutoCloseable {
                         ServerRequest.Finalize _,
                         ServerRequest.Snapshot _ ->
                         false;
-            };
-        }
-
-        private static String describe(IOException e) {
-            return switch (e) {
-                case AuthException _, UnknownHostException _ -> String.valueOf(e.getMessage());
-                case ConnectException _ -> "connection refused";
-                case NoRouteToHostException _ -> "no route to host";
-                case SocketTimeoutException _ -> "no reply in time";
-                case SSLHandshakeException _ ->
-                        ClusterTls.distrust(e).orElse("TLS handshake failed: " + e.getMessage());
-                case WireException _ -> "the server does not speak the NeuroCache protocol";
-                default -> "connection failed: " + e.getMessage();
             };
         }
 

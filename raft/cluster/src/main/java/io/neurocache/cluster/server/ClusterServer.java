@@ -273,6 +273,11 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         return handler().driver().directoryId();
     }
 
+    /** Passes the members that this server knows to a callback; none if it is not running. */
+    public void readMembers(Consumer<List<Reply.Member>> callback) {
+        query(_ -> handler().status().members(), List.<Reply.Member>of(), callback);
+    }
+
     /** Returns the counters of the Raft server. */
     public RaftCounters counters() {
         return raft.counters();

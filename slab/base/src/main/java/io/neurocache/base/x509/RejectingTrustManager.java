@@ -1,4 +1,4 @@
-package io.neurocache.edge.tls;
+package io.neurocache.base.x509;
 
 import java.net.Socket;
 import java.security.cert.CertificateException;

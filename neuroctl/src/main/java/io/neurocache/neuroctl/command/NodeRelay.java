@@ -1,0 +1,97 @@
+package io.neurocache.neuroctl.command;
+
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClientException.Reason;
+import io.neurocache.cluster.client.Relay;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ReplyReader;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.wire.ByteSink;
+import io.neurocache.raft.wire.ErrorCode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Carries the requests of the Raft client over the admin API. Its endpoints are the nodes of the
+ * login, which serve requests themselves. Any other address, such as the leader's in a redirect, is
+ * reached through the node that replied last. Safe from any thread.
+ */
+public final class NodeRelay implements Relay {
+    private final Map<Endpoint, EdgeClient> nodes = new LinkedHashMap<>();
+    private volatile EdgeClient node;
+
+    private NodeRelay(Settings settings) throws CommandException {
+        node = EdgeClient.firstHealthy(settings.urls(), settings);
+        nodes.put(Endpoint.parse(node.address()), node);
+        for (String url : settings.urls()) {
+            EdgeClient other = new EdgeClient(url, settings);
+            nodes.putIfAbsent(Endpoint.parse(other.address()), other);
+        }
+    }
+
+    /** Returns the configuration of a client for settings with URLs. */
+    public static ClientConfig config(Settings settings) throws CommandException {
+        NodeRelay relay = new NodeRelay(settings);
+        List<Endpoint> endpoints =
+                relay.nodes.keySet().stream().limit(ClientConfig.MAX_ENDPOINTS).toList();
+        return new ClientConfig(endpoints, settings.timeout(), PortSecurity.NONE, relay);
+    }
+
+    /** Returns the node that gets all requests now. */
+    EdgeClient node() {
+        return node;
+    }
+
+    @Override
+    public Reply exchange(Endpoint server, Request request, Duration timeout) throws IOException {
+        EdgeClient via = nodes.getOrDefault(server, node);
+        EdgeClient client = via.withTimeout((int) Math.max(1, timeout.toMillis()));
+        String to = nodes.containsKey(server) ? "" : server.toString();
+        HttpURLConnection connection;
+        try {
+            connection =
+                    client.connect(
+                            EdgeClient.query(
+                                    "/admin/raft", "to", to, "timeout", client.relayTimeout()));
+        } catch (CommandException e) {
+            throw notSent(e);
+        }
+        ByteSink sink = new ByteSink();
+        request.write(sink);
+        int status = 0;
+        try {
+            EdgeClient.Response response =
+                    client.finish(
+                            connection, new ByteArrayInputStream(sink.array(), 0, sink.length()));
+            status = response.status();
+            byte[] reply = response.require(200).bytes();
+            node = via;
+            return ReplyReader.read(reply, 0, reply.length).reply();
+        } catch (CommandException e) {
+            String message = String.valueOf(e.getMessage());
+            return switch (status) {
+                case 401, 403 -> throw notSent(e);
+                case 424 ->
+                        throw new NotSentException(Reason.UNREACHABLE, message, new IOException(e));
+                case 429 -> new Reply.Failed(ErrorCode.OVERLOADED, message);
+                // A proxy may send any of these after the node has got the request.
+                case 0, 500, 502, 503, 504 -> throw new SocketTimeoutException(message);
+                default -> new Reply.Failed(ErrorCode.INVALID_REQUEST, message);
+            };
+        }
+    }
+
+    private static NotSentException notSent(CommandException e) {
+        Reason reason =
+                e.exitCode() == ExitCode.TRY_LATER ? Reason.UNREACHABLE : Reason.UNAUTHORIZED;
+        return new NotSentException(reason, String.valueOf(e.getMessage()), e);
+    }
+}

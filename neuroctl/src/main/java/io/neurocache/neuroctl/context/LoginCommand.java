@@ -1,0 +1,83 @@
+package io.neurocache.neuroctl.context;
+
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Settings;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The token is not an argument, which other users and the shell's history would see. */
+@Command(
+        name = "login",
+        header = "Check a token, and use it and these nodes for all later commands.",
+        description = "The token comes from --token-file, NEURO_TOKEN, stdin or a prompt.\n",
+        footer = {
+            "neuroctl login https://a.example.com:8080,https://b.example.com:8080",
+            "neuroctl login https://cache.example.com --ca ca.pem --name production < token"
+        })
+@Action.Offline
+public final class LoginCommand implements Action {
+    @Parameters(paramLabel = "URL,...", description = "One node, or several in case one fails.")
+    String urls = "";
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "CA of the nodes, unless it is a public one or the cluster's own.")
+    @Nullable Path authority;
+
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of the context.")
+    String name = "default";
+
+    @Override
+    public void run(Io io) throws IOException {
+        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
+            throw CommandException.usage("--name takes 1 to 64 characters from A-Z a-z 0-9 . _ -");
+        }
+        Map<Settings.Key, String> login =
+                new EnumMap<>(Map.of(Settings.Key.URL, urls, Settings.Key.TOKEN, token(io)));
+        if (authority != null) {
+            login.put(Settings.Key.CA, authority.toAbsolutePath().toString());
+        }
+        Map<String, String> values = new LinkedHashMap<>();
+        login.forEach((key, value) -> values.put(key.text(), value));
+        if (!values.values().stream().allMatch(value -> value.matches("[^\"\\p{Cntrl}]+"))) {
+            throw CommandException.usage("login needs a URL and a token, without quotes");
+        }
+        Settings settings = io.settings().withLogin(login);
+        EdgeClient node = EdgeClient.firstHealthy(List.of(urls.split(",", -1)), settings);
+        String scope = node.json("/admin/session", AdminReply.Session.class).scope();
+        settings.contexts().with(name, values).write();
+        io.info("logged in with the scope " + scope + "; saved in " + settings.contexts().file());
+    }
+
+    private static String token(Io io) throws IOException {
+        String given = io.settings().givenToken();
+        if (!given.isEmpty()) {
+            return given;
+        }
+        Console console = io.terminals().in() ? System.console() : null;
+        if (console != null) {
+            char[] typed = console.readPassword("Token: ");
+            return typed == null ? "" : new String(typed).strip();
+        }
+        var in = new BufferedReader(new InputStreamReader(io.in(), StandardCharsets.UTF_8));
+        return Objects.requireNonNullElse(in.readLine(), "").strip();
+    }
+}

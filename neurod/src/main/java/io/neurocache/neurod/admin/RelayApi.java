@@ -1,0 +1,231 @@
+package io.neurocache.neurod.admin;
+
+import io.neurocache.base.x509.RejectingTrustManager;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.Relay;
+import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ReplyWriter;
+import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.access.AccessTokens.Scope;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.tls.KeyFingerprint;
+import io.neurocache.neurod.cluster.EdgeMembership;
+import io.neurocache.neurod.http.Query;
+import io.neurocache.neurod.http.RequestException;
+import io.neurocache.neurod.http.Responses;
+import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.raft.wire.ByteSink;
+import io.neurocache.raft.wire.Frames;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Relays requests of operators to the members of the cluster, so that they need only one address.
+ * Each request is sent once, and only to a member. The status 424 means that it was not sent, 504
+ * that the outcome is unknown.
+ *
+ * <p>Called on event loops, after the client's scope was checked. Other threads do the work.
+ */
+final class RelayApi {
+    /** For each scope, so that readers cannot crowd out administrators. */
+    private static final int MAX_REQUESTS = 64;
+
+    private static final int DEFAULT_TIMEOUT_MILLIS = 30_000;
+    private static final int MAX_TIMEOUT_MILLIS = 60_000;
+
+    /** A snapshot of a large state takes minutes. */
+    private static final int MAX_ADMIN_TIMEOUT_MILLIS = 3_600_000;
+
+    private static final String PAGES = "/(health|metrics|admin/(?!relay|raft)|wire/history)[!-~]*";
+
+    private final ClusterServer raft;
+    private final EdgeMembership edges;
+    private final Map<Scope, Semaphore> permits =
+            Map.of(
+                    Scope.READ, new Semaphore(MAX_REQUESTS),
+                    Scope.PURGE, new Semaphore(MAX_REQUESTS),
+                    Scope.ADMIN, new Semaphore(MAX_REQUESTS));
+
+    /** Sends a request to a member and responds to the client. May block. */
+    private interface Call {
+        void run(List<Reply.Member> members, Duration timeout)
+                throws IOException, RequestException, InterruptedException;
+    }
+
+    RelayApi(ClusterServer raft, EdgeMembership edges) {
+        this.raft = raft;
+        this.edges = edges;
+    }
+
+    /** Sends a request to the Raft address in "to": by default this node's, or that of "leader". */
+    void toRaftPort(Exchange exchange, Query query, Scope scope, Request request)
+            throws RequestException {
+        start(
+                exchange,
+                query,
+                scope,
+                (members, timeout) -> {
+                    Endpoint server = raftAddress(query.text("to"), members);
+                    Reply reply = Relay.direct(raft.security()).exchange(server, request, timeout);
+                    ByteSink sink = new ByteSink();
+                    ReplyWriter.write(request.id(), reply, sink);
+                    Responses.ok(
+                            exchange, Responses.JSON, Arrays.copyOf(sink.array(), sink.length()));
+                });
+    }
+
+    private Endpoint raftAddress(String to, List<Reply.Member> members) throws RequestException {
+        int id = to.isEmpty() ? raft.status().node() : raft.status().leader();
+        if (to.isEmpty() && members.stream().noneMatch(each -> each.id() == id)) {
+            InetSocketAddress own = raft.address();
+            return Endpoint.parse(
+                    connectable(new Endpoint(own.getHostString(), own.getPort()).toString()));
+        }
+        boolean isAddress = !to.isEmpty() && !to.equals("leader");
+        Reply.Member member =
+                find(members, each -> isAddress ? each.raft().equals(to) : each.id() == id);
+        return Endpoint.parse(connectable(member.raft()));
+    }
+
+    /**
+     * Sends a request without a body for the page in "path" to the edge in "to". That edge decides
+     * what the client's token allows.
+     *
+     * @param token the client's, if other nodes may accept it
+     */
+    void toEdge(Exchange exchange, Query query, Scope scope, @Nullable String token)
+            throws RequestException {
+        String path = query.text("path");
+        if (!path.matches(PAGES)) {
+            throw new RequestException("path must be a page of a node, such as /metrics.json.");
+        }
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder()
+                        .method(exchange.request().method(), HttpRequest.BodyPublishers.noBody());
+        SharedSecret secret = raft.security().requireSecret();
+        if (token != null) {
+            request.header("Authorization", "Bearer " + token);
+        } else if (scope == Scope.ADMIN) {
+            request.header("Authorization", "Bearer " + secret.adminTokens().getFirst());
+        }
+        if (scope != Scope.ADMIN) {
+            // Or an edge on loopback would give the client the rights of this process's user.
+            request.header("Via", "1.1 neurocache");
+        }
+        start(
+                exchange,
+                query,
+                scope,
+                (members, timeout) -> {
+                    String edge =
+                            find(members, each -> each.edge().equals(query.text("to"))).edge();
+                    request.uri(URI.create("https://" + connectable(edge) + path));
+                    HttpResponse<byte[]> response = fetch(request.build(), timeout);
+                    String type =
+                            response.headers().firstValue("Content-Type").orElse(Responses.TEXT);
+                    Responses.send(
+                            exchange, response.statusCode(), type, response.body(), Fields.EMPTY);
+                });
+    }
+
+    private HttpResponse<byte[]> fetch(HttpRequest request, Duration timeout)
+            throws IOException, InterruptedException {
+        HttpClient client = HttpClient.newBuilder().sslContext(trustingMembers()).build();
+        try {
+            var body = BodyHandlers.limiting(BodyHandlers.ofByteArray(), Frames.MAX_BYTES);
+            return client.sendAsync(request, body).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(request.uri().getAuthority() + " does not respond", e);
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    /** Edges are known by the keys in the log, whoever has signed their certificates. */
+    private SSLContext trustingMembers() throws IOException {
+        TrustManager keys =
+                new RejectingTrustManager() {
+                    @Override
+                    public void checkServerTrusted(
+                            X509Certificate[] chain, String type, SSLEngine engine)
+                            throws CertificateException {
+                        if (!edges.hasKey(KeyFingerprint.of(chain[0]))) {
+                            throw new CertificateException("no member has this key");
+                        }
+                    }
+                };
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {keys}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("TLS is not available", e);
+        }
+    }
+
+    private static Reply.Member find(List<Reply.Member> members, Predicate<Reply.Member> wanted)
+            throws RequestException {
+        return members.stream()
+                .filter(wanted)
+                .findFirst()
+                .orElseThrow(() ->
+                        new RequestException(424, "this node knows no such member", Fields.EMPTY));
+    }
+
+    /** A node without peers may be listed with the address that it listens on. */
+    private static String connectable(String address) {
+        return address.replaceFirst("^(0\\.0\\.0\\.0|\\[[0:]+]):", "127.0.0.1:");
+    }
+
+    private void start(Exchange exchange, Query query, Scope scope, Call call)
+            throws RequestException {
+        int max = scope == Scope.ADMIN ? MAX_ADMIN_TIMEOUT_MILLIS : MAX_TIMEOUT_MILLIS;
+        long millis = Math.clamp(query.number("timeout", DEFAULT_TIMEOUT_MILLIS), 1, max);
+        Semaphore permit = Objects.requireNonNull(permits.get(scope));
+        if (!permit.tryAcquire()) {
+            throw new RequestException(429, "Too many requests at once.", Fields.EMPTY);
+        }
+        raft.readMembers(members ->
+                Thread.ofVirtual()
+                        .name("relay")
+                        .start(() -> {
+                            try {
+                                call.run(members, Duration.ofMillis(millis));
+                            } catch (RequestException e) {
+                                e.send(exchange);
+                            } catch (Relay.NotSentException | IllegalArgumentException e) {
+                                Responses.text(exchange, 424, String.valueOf(e.getMessage()));
+                            } catch (IOException e) {
+                                Responses.text(exchange, 504, String.valueOf(e.getMessage()));
+                            } catch (InterruptedException _) {
+                                Thread.currentThread().interrupt();
+                            } finally {
+                                permit.release();
+                            }
+                        }));
+    }
+}
