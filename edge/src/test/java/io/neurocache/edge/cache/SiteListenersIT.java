@@ -244,6 +244,18 @@ class SiteListenersIT {
     }
 
     @Test
+    void aTokenThatReachedATrustedProxyInClearTextIsRejected() throws Exception {
+        rig.edge().replaceRoutes(routes(false, List.of(AddressRange.parse("127.0.0.1"))));
+        String token = "Authorization: Bearer " + EdgeRig.TOKEN;
+        String from = "X-Forwarded-For: 192.0.2.1";
+        String secure = "X-Forwarded-Proto: https";
+        assertTrue(body(http("PURGE", HOST, "/", token, from)).contains("revoke it"));
+        assertEquals(200, status(http("PURGE", HOST, "/", token, from, secure)));
+        assertEquals(403, status(rig.ask("DELETE", "localhost", "/cache/a", token, from)));
+        assertEquals(404, status(rig.ask("DELETE", "localhost", "/cache/a", token, from, secure)));
+    }
+
+    @Test
     void theClaimsOfOthersAreIgnored() throws Exception {
         String[] lies = {"X-Forwarded-Proto: https", "X-Forwarded-For: 192.0.2.1"};
         assertEquals(308, status(http("GET", HOST, "/", lies)));

@@ -60,7 +60,9 @@ final class RelayApi {
     /** A snapshot of a large state takes minutes. */
     private static final int MAX_ADMIN_TIMEOUT_MILLIS = 3_600_000;
 
-    private static final String PAGES = "/(health|metrics|admin/(?!relay|raft)|wire/history)[!-~]*";
+    /** No other path, which could be a site's: its rules would take this node for the visitor. */
+    private static final String PAGES =
+            "/(health|metrics|metrics\\.json|wire/history|admin/(?!relay|raft)[a-z]+)(\\?[!-~]*)?";
 
     private final ClusterServer raft;
     private final EdgeMembership edges;

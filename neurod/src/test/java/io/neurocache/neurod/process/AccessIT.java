@@ -207,7 +207,9 @@ class AccessIT {
                         assertDoesNotThrow(() -> status("GET", relay + "/metrics", true, "read"))
                                 == 200,
                 node::log);
-        assertEquals(400, status("GET", relay + "/cache/a", true, "admin"));
+        for (String page : List.of("/cache/a", "/metricsx", "/admin/../a", "/admin/relay")) {
+            assertEquals(400, status("GET", relay + page, true, "admin"), page);
+        }
         assertEquals(403, status("GET", relay + "/admin/config", true, "read"));
         assertEquals(403, status("POST", relay + "/admin/reload", true, "purge"));
         assertEquals(200, status("POST", relay + "/admin/reload", true, "admin"));
