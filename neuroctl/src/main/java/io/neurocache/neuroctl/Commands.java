@@ -1,6 +1,9 @@
 package io.neurocache.neuroctl;
 
 import io.neurocache.neuroctl.access.CertShowCommand;
+import io.neurocache.neuroctl.access.LoginCommand;
+import io.neurocache.neuroctl.access.LogoutCommand;
+import io.neurocache.neuroctl.access.SettingsCommand;
 import io.neurocache.neuroctl.access.TokenCreateCommand;
 import io.neurocache.neuroctl.access.TokenListCommand;
 import io.neurocache.neuroctl.access.TokenRevokeCommand;
@@ -37,11 +40,6 @@ import io.neurocache.neuroctl.config.ConfigViewCommand;
 import io.neurocache.neuroctl.config.SiteAddCommand;
 import io.neurocache.neuroctl.config.SiteListCommand;
 import io.neurocache.neuroctl.config.SiteRemoveCommand;
-import io.neurocache.neuroctl.context.ContextListCommand;
-import io.neurocache.neuroctl.context.ContextUseCommand;
-import io.neurocache.neuroctl.context.ContextViewCommand;
-import io.neurocache.neuroctl.context.LoginCommand;
-import io.neurocache.neuroctl.context.LogoutCommand;
 import io.neurocache.neuroctl.keys.CasCommand;
 import io.neurocache.neuroctl.keys.DelCommand;
 import io.neurocache.neuroctl.keys.GetCommand;
@@ -150,9 +148,7 @@ final class Commands {
                             List.of(
                                     LoginCommand.class,
                                     LogoutCommand.class,
-                                    ContextListCommand.class,
-                                    ContextUseCommand.class,
-                                    ContextViewCommand.class,
+                                    SettingsCommand.class,
                                     CompletionCommand.class,
                                     ManualCommand.class)));
 

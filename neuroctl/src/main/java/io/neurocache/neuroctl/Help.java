@@ -33,8 +33,8 @@ final class Help {
 
             neuroctl help COMMAND describes a command; neuroctl version prints the version.
 
-            Flags override NEURO_* environment variables, which override the current context.
-            neuroctl context view --origin shows where each setting comes from.
+            Flags override NEURO_* environment variables, which override the login.
+            neuroctl settings --origin shows where each setting comes from.
 
             Exit codes:
             """;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands that show and repair settings while the settings are invalid. */
+/** Runs commands while the settings are invalid. */
 final class BrokenSettingsTest {
     @TempDir Path folder;
 
@@ -27,7 +27,7 @@ final class BrokenSettingsTest {
 
     @BeforeEach
     void createDirectory() throws IOException {
-        file = Files.createDirectories(folder.resolve("neuroctl")).resolve("config.yaml");
+        file = Files.createDirectories(folder.resolve("neuroctl")).resolve("login");
     }
 
     private int run(String... args) {
@@ -49,50 +49,17 @@ final class BrokenSettingsTest {
     }
 
     @Test
-    void validPartsOfAnInvalidFileAreListed() throws IOException {
-        Files.writeString(
-                file,
-                """
-                current: a
-                contexts:
-                  a:
-                    endpoint: h1:7000
-                  b:
-                    endpoints: h2:7000
-                """);
-        assertEquals(0, run("context", "list"));
-        assertEquals("CURRENT  NAME  ADDRESS\n*        a     -\n         b     h2:7000\n", out);
-        assertTrue(
-                err.startsWith("warning: " + file + ":4: unknown or misplaced key \"endpoint\""),
-                err);
-        assertEquals(0, run("context", "view"), err);
-        assertEquals(2, run("get", "k"), "other commands fail");
-
-        String old = Files.readString(file);
-        assertEquals(0, run("context", "use", "b"), err);
-        assertEquals(old, Files.readString(file.resolveSibling("config.yaml.old")));
-        assertEquals(0, run("context", "list"));
-        assertEquals("", err);
+    void aDamagedLoginIsNamed() throws IOException {
+        Files.writeString(file, "url=\\uXX");
+        assertEquals(1, run("get", "k"));
+        assertTrue(err.startsWith("error: cannot read " + file), err);
     }
 
     @Test
-    void aMissingCurrentContextCanBeReplaced() throws IOException {
-        Files.writeString(file, "current: gone\ncontexts:\n  b:\n    endpoints: h2:7000\n");
-        assertEquals(2, run("get", "k"));
-        assertEquals(0, run("context", "view"));
-        assertTrue(err.contains("unknown context \"gone\""), err);
-        assertEquals(0, run("context", "use", "b"), err);
-        assertEquals(0, run("context", "view"));
-        assertEquals("", err);
-    }
-
-    @Test
-    void aMissingSecretFileIsAWarningInContextCommands() throws IOException {
-        Files.writeString(file, "current: a\ncontexts:\n  a:\n    secret-file: /does/not/exist\n");
-        assertEquals(0, run("context", "view", "--origin"));
-        assertTrue(out.contains("/does/not/exist  context a"), out);
+    void aMissingSecretFileIsOnlyAWarningWhenTheSettingsAreShown() {
+        assertEquals(0, run("settings", "--origin", "--secret-file", "/does/not/exist"));
+        assertTrue(out.contains("/does/not/exist  --secret-file"), out);
         assertTrue(err.contains("/does/not/exist: no such file"), err);
-        assertEquals(0, run("context", "list"));
     }
 
     @Test

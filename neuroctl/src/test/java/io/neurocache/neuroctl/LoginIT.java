@@ -187,7 +187,7 @@ class LoginIT {
     void aLoginIsPrivateAndLastsUntilTheLogout() throws Exception {
         String url = node("ok");
         assertEquals(0, run(token + "\n", "login " + url), err);
-        Path file = folder.resolve("neuroctl/config.yaml");
+        Path file = folder.resolve("neuroctl/login");
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         assertEquals(0, run("", "logs"), err);
@@ -197,7 +197,7 @@ class LoginIT {
                         + " Bearer "
                         + token,
                 seen.getLast());
-        assertEquals(0, run("", "context view"));
+        assertEquals(0, run("", "settings"));
         assertFalse(out.contains(token), out);
 
         environment.put("NEURO_URL", node("ok"));
@@ -205,7 +205,7 @@ class LoginIT {
         assertTrue(seen.getLast().endsWith(" null"), "another cluster must not get the token");
 
         assertEquals(0, run("", "logout"));
-        assertFalse(Files.readString(file).contains(token));
+        assertFalse(Files.exists(file));
         assertEquals(3, run("", "logout"));
     }
 

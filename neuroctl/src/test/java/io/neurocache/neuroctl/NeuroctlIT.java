@@ -548,40 +548,18 @@ class NeuroctlIT {
     }
 
     @Test
-    void flagsAndEnvironmentWinOverTheContext(@TempDir Path folder) throws IOException {
-        environment.put("XDG_CONFIG_HOME", folder.toString());
-        Files.writeString(
-                Files.createDirectories(folder.resolve("neuroctl")).resolve("config.yaml"),
-                """
-                current: one
-                contexts:
-                  one:
-                    endpoints: h1:7000
-                  two:
-                    endpoints: h2:7000
-                """);
-        assertEquals(0, run(out, "context", "list"));
-        assertEquals(
-                "CURRENT  NAME  ADDRESS\n*        one   h1:7000\n         two   h2:7000\n",
-                out.toString(UTF_8));
-        assertEquals(0, run(out, "context", "use", "two"));
-        assertEquals("h2:7000 context two", endpoints());
-        assertEquals("h1:7000 context one", endpoints("--context", "one"));
+    void flagsWinOverTheEnvironment() {
         environment.put("NEURO_ENDPOINTS", "h3:7000");
         assertEquals("h3:7000 NEURO_ENDPOINTS", endpoints());
         assertEquals("h4:7000 --endpoints", endpoints("--endpoints", "h4:7000"));
         environment.clear();
         assertEquals("127.0.0.1:7000 default", endpoints());
-        environment.put("XDG_CONFIG_HOME", folder.toString());
-        assertEquals(3, run(out, "context", "use", "three"));
-        assertEquals(2, run(out, "get", "a", "--context", "three"));
-        assertEquals(2, run(out, "login", "h:1", "--name", "a b"));
     }
 
     private String endpoints(String... more) {
         out.reset();
-        String[] all = Arrays.copyOf(new String[] {"context", "view", "--origin"}, 3 + more.length);
-        System.arraycopy(more, 0, all, 3, more.length);
+        String[] all = Arrays.copyOf(new String[] {"settings", "--origin"}, 2 + more.length);
+        System.arraycopy(more, 0, all, 2, more.length);
         assertEquals(0, run(out, all), () -> err.toString(UTF_8));
         String line =
                 out.toString(UTF_8)
@@ -590,18 +568,6 @@ class NeuroctlIT {
                         .findFirst()
                         .orElseThrow();
         return line.replaceAll("^endpoints +", "").replaceAll(" +", " ");
-    }
-
-    @Test
-    void anErrorInTheContextsNamesItsLine(@TempDir Path folder) throws IOException {
-        environment.put("XDG_CONFIG_HOME", folder.toString());
-        Path file = Files.createDirectories(folder.resolve("neuroctl")).resolve("config.yaml");
-        Files.writeString(file, "current: a\ncontexts:\n  a:\n    endpoint: h:1\n");
-        assertEquals(2, run(out, "get", "a"));
-        assertTrue(
-                err.toString(UTF_8)
-                        .startsWith("error: " + file + ":4: unknown or misplaced key \"endpoint\""),
-                err.toString(UTF_8));
     }
 
     @Test

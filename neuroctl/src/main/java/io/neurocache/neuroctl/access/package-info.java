@@ -1,4 +1,4 @@
-/** The commands for tokens and certificates. */
+/** The commands for tokens, logins and certificates. */
 @NullMarked
 package io.neurocache.neuroctl.access;
 

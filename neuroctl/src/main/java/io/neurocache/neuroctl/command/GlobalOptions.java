@@ -49,12 +49,6 @@ public final class GlobalOptions {
     When color = When.AUTO;
 
     @Option(
-            names = "--context",
-            paramLabel = "NAME",
-            description = "Use the settings of this context.")
-    String context = "";
-
-    @Option(
             names = "--secret-file",
             paramLabel = "FILE",
             description = "File with the cluster's secret.")

@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The global settings. A flag wins over the environment, which wins over the context and the
- * default.
+ * The global settings. A flag wins over the environment, which wins over the login and the default.
  *
  * <p>With a URL, all requests go to the admin API of a node. With endpoints, they go to the Raft
  * ports, and to the edges that those name. With neither, the URL is that of the node whose data is
@@ -46,10 +46,9 @@ public final class Settings {
     private final GlobalOptions options;
     private final String timeout;
     private final Map<String, String> environment;
-    private final Contexts contexts;
-    private final Map<String, String> context;
+    private final Properties login;
 
-    /** A setting that a context can store. */
+    /** A setting that a flag, a variable or the login can have. */
     public enum Key {
         URL("NEURO_URL"),
         TOKEN("NEURO_TOKEN"),
@@ -79,7 +78,7 @@ public final class Settings {
         }
     }
 
-    /** A value and its source: a flag, a variable, a context or the default. */
+    /** A value and its source: a flag, a variable, the login or the default. */
     public record Value(String text, String origin) {}
 
     /**
@@ -87,17 +86,14 @@ public final class Settings {
      *
      * @param timeout the command's default timeout
      */
-    public Settings(GlobalOptions options, Map<String, String> environment, String timeout) {
+    public Settings(GlobalOptions options, Map<String, String> environment, String timeout)
+            throws CommandException {
         this.options = options;
         this.timeout = timeout;
         this.environment = environment;
-        this.contexts = Contexts.read(environment);
-        Map<String, String> saved = new HashMap<>(contexts.values(contextName()));
-        if (isGiven(Key.URL) || isGiven(Key.ENDPOINTS)) {
-            // The login may be for another cluster.
-            Stream.of(Key.URL, Key.TOKEN, Key.CA).forEach(key -> saved.remove(key.text));
-        }
-        this.context = saved;
+        // Other addresses may be those of another cluster, which must not get the token.
+        this.login =
+                isGiven(Key.URL) || isGiven(Key.ENDPOINTS) ? new Properties() : loginFile().read();
     }
 
     private boolean isGiven(Key key) {
@@ -105,9 +101,9 @@ public final class Settings {
     }
 
     /** Returns settings in which these values replace the login, to try them. */
-    public Settings withLogin(Map<Key, String> login) {
+    public Settings withLogin(Map<Key, String> values) throws CommandException {
         Map<String, String> changed = new HashMap<>(environment);
-        login.forEach((key, value) -> changed.put(key.variable, value));
+        values.forEach((key, value) -> changed.put(key.variable, value));
         return new Settings(options, changed, timeout);
     }
 
@@ -121,26 +117,21 @@ public final class Settings {
         if (!value.isEmpty()) {
             return new Value(value, key.variable);
         }
-        String saved = context.get(key.text);
+        String saved = login.getProperty(key.text);
         return saved == null
                 ? new Value(
                         key == Key.TIMEOUT ? timeout : key == Key.ENDPOINTS ? LOCAL : "", "default")
-                : new Value(saved, "context " + contextName());
+                : new Value(saved, "login");
     }
 
-    /** Returns the name of the selected context; empty if no context is selected. */
-    public String contextName() {
-        return options.context.isEmpty() ? contexts.current() : options.context;
-    }
-
-    public Contexts contexts() {
-        return contexts;
+    public LoginFile loginFile() {
+        return LoginFile.of(environment);
     }
 
     /** Returns the addresses of the nodes that get all requests; none to use the Raft ports. */
     public List<String> urls() {
         String urls = options.endpoints == null ? value(Key.URL).text() : "";
-        if (urls.isEmpty() && !isGiven(Key.ENDPOINTS) && !context.containsKey(Key.ENDPOINTS.text)) {
+        if (urls.isEmpty() && !isGiven(Key.ENDPOINTS)) {
             urls = localAddress();
         }
         return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
@@ -176,7 +167,7 @@ public final class Settings {
 
     /** Returns the configuration of the client: endpoints, timeout and credentials. */
     public ClientConfig client() throws IOException {
-        contexts.require(contextName());
+
         String endpoints = value(Key.ENDPOINTS).text();
         SecurityFiles security = security();
         Duration time = timeout();
@@ -211,11 +202,9 @@ public final class Settings {
             token = readLocal("token");
         }
         if (token.isEmpty()) {
-            token = context.getOrDefault(Key.TOKEN.text, "");
+            token = login.getProperty(Key.TOKEN.text, "");
         }
-        if (token.isEmpty()) {
-            token = readToken(path(Key.TOKEN_FILE));
-        }
+
         if (token.isEmpty()) {
             token = secret().map(secret -> secret.adminTokens().getFirst()).orElse("");
         }
@@ -267,7 +256,7 @@ public final class Settings {
         if (certificate != null || key != null || authority != null) {
             throw CommandException.usage(
                     "TLS needs --tls-cert, --tls-key and --tls-ca",
-                    "neuroctl context view --origin shows which of them are set");
+                    "neuroctl settings --origin shows which of them are set");
         }
         return new SecurityFiles(secret, null);
     }
@@ -282,7 +271,7 @@ public final class Settings {
         } catch (InvalidPathException e) {
             throw CommandException.usage(
                     value.origin() + " is not a valid file name: \"" + value.text() + "\"",
-                    "neuroctl context view --origin shows the settings");
+                    "neuroctl settings --origin shows the settings");
         }
     }
 

@@ -1,4 +1,4 @@
-package io.neurocache.neuroctl.context;
+package io.neurocache.neuroctl.access;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
@@ -13,7 +13,6 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = "The token comes from --token-file, NEURO_TOKEN, stdin or a prompt.\n",
         footer = {
             "neuroctl login https://a.example.com:8080,https://b.example.com:8080",
-            "neuroctl login https://cache.example.com --ca ca.pem --name production < token"
+            "neuroctl login https://cache.example.com --ca ca.pem < token"
         })
 @Action.Offline
 public final class LoginCommand implements Action {
@@ -42,29 +41,22 @@ public final class LoginCommand implements Action {
             description = "CA of the nodes, unless it is a public one or the cluster's own.")
     @Nullable Path authority;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the context.")
-    String name = "default";
-
     @Override
     public void run(Io io) throws IOException {
-        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
-            throw CommandException.usage("--name takes 1 to 64 characters from A-Z a-z 0-9 . _ -");
-        }
+
         Map<Settings.Key, String> login =
                 new EnumMap<>(Map.of(Settings.Key.URL, urls, Settings.Key.TOKEN, token(io)));
         if (authority != null) {
             login.put(Settings.Key.CA, authority.toAbsolutePath().toString());
         }
-        Map<String, String> values = new LinkedHashMap<>();
-        login.forEach((key, value) -> values.put(key.text(), value));
-        if (!values.values().stream().allMatch(value -> value.matches("[^\"\\p{Cntrl}]+"))) {
-            throw CommandException.usage("login needs a URL and a token, without quotes");
+        if (login.containsValue("")) {
+            throw CommandException.usage("login needs a URL and a token");
         }
         Settings settings = io.settings().withLogin(login);
         EdgeClient node = EdgeClient.firstHealthy(List.of(urls.split(",", -1)), settings);
         String scope = node.json("/admin/session", AdminReply.Session.class).scope();
-        settings.contexts().with(name, values).write();
-        io.info("logged in with the scope " + scope + "; saved in " + settings.contexts().file());
+        settings.loginFile().write(login);
+        io.info("logged in with the scope " + scope + "; saved in " + settings.loginFile().path());
     }
 
     private static String token(Io io) throws IOException {

@@ -1,4 +1,4 @@
-package io.neurocache.neuroctl.context;
+package io.neurocache.neuroctl.access;
 
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.Io;
@@ -12,14 +12,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "context view",
+        name = "settings",
         header = "Show neuroctl's active settings, and with --origin where each comes from.",
-        footer = {"neuroctl context view", "neuroctl context view --origin"})
+        footer = {"neuroctl settings", "neuroctl settings --origin"})
 @Action.Offline
-public final class ContextViewCommand implements Action {
+public final class SettingsCommand implements Action {
     @Option(
             names = "--origin",
-            description = "Show the flag, variable or context that set each value.")
+            description = "Show the flag, variable or login that set each value.")
     boolean hasOrigin;
 
     @Override
