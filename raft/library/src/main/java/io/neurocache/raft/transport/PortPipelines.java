@@ -125,7 +125,7 @@ public final class PortPipelines {
     }
 
     private void tls(ChannelPipeline pipeline, SSLEngine engine, TlsGate gate) {
-        SslHandler handler = new SslHandler(engine, handshakes);
+        SslHandler handler = TlsGate.newHandler(engine, handshakes);
         handler.setHandshakeTimeoutMillis(PendingHandshakes.HANDSHAKE_MILLIS);
         pipeline.addLast(handler, gate);
     }
