@@ -68,7 +68,7 @@ final class Guests implements GuestHandler {
                         Reply found =
                                 serve(AdminJson.read(new String(request, UTF_8), Request.class));
                         reply.complete(AdminJson.write(found).getBytes(UTF_8));
-                    } catch (IOException | InterruptedException | IllegalArgumentException e) {
+                    } catch (IOException | InterruptedException | RuntimeException e) {
                         reply.completeExceptionally(e);
                     } finally {
                         requests.release();

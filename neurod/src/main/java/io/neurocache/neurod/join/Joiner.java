@@ -153,14 +153,16 @@ public final class Joiner implements AutoCloseable {
                 if (e.reason() != RaftClientException.Reason.NOT_FOUND) {
                     throw e;
                 } else if (settings.join().name() == null && !isWaiting()) {
-                    LOG.warn("{}; run neuroctl join or neuroctl leave", e.getMessage());
+                    LOG.warn("this node was removed; run neuroctl join or neuroctl leave");
                     return false;
                 }
-                LOG.warn("{}; joining again without data", e.getMessage());
+                LOG.warn("this node was removed; deleting its data to join again");
                 update(Identity::waiting);
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             report(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("internal error while joining, retrying", e);
         }
         return true;
     }
@@ -186,12 +188,20 @@ public final class Joiner implements AutoCloseable {
                 silent.add(each + " (" + e.getMessage() + ")");
                 continue;
             }
-            if (reply.address().isEmpty() || !isEmpty()) {
+            // Only a node that is not empty takes the probe for an invitation.
+            if (!reply.rejection().isEmpty()) {
                 Identity.Reset reset = new Identity.Reset(raft.directoryId(), "");
                 join(addresses, raft.security(), identity.host(), reset);
                 return;
             }
-            voters.add(new Founding.Voter(reply.address(), reply.vote()));
+            if (reply.address().isEmpty()) {
+                silent.add(each + " (starting)");
+            } else {
+                voters.add(new Founding.Voter(reply.address(), reply.vote()));
+            }
+        }
+        if (!isEmpty()) {
+            throw new IOException("no member at " + addresses);
         }
         int expect = settings.join().expect();
         switch (Founding.next(voter(), expect, voters, silent, random::nextLong)) {
@@ -208,13 +218,13 @@ public final class Joiner implements AutoCloseable {
     /** Becomes a new member of a cluster, and commits the switch. Returns the new id. */
     int join(List<Endpoint> servers, PortSecurity security, String host, Identity.Reset reset)
             throws IOException {
+        JoiningNode self = describe(reset.directoryId(), RaftSettings.host(settings, host), 0, 0);
         Reply.Joined joined;
         try (RaftClient client = new RaftClient(new ClientConfig(servers, TIMEOUT, security))) {
-            joined =
-                    client.join(
-                            describe(reset.directoryId(), RaftSettings.host(settings, host), 0, 0));
+            joined = client.join(self);
         }
-        update(_ -> new Identity(State.JOINED, joined.member(), host, peers(joined), "", reset));
+        update(_ ->
+                new Identity(State.JOINED, joined.member(), host, peers(joined, self), "", reset));
         LOG.info("joined a cluster as n{}", joined.member());
         return joined.member();
     }
@@ -236,7 +246,7 @@ public final class Joiner implements AutoCloseable {
                 describe(raft.directoryId(), host(), identity.id(), raft.status().clusterId());
         List<String> peers;
         try (RaftClient client = client(addresses())) {
-            peers = peers(client.join(self));
+            peers = peers(client.join(self), self);
         }
         if (!peers.isEmpty()) {
             update(old -> old.with(old.host(), peers, ""));
@@ -259,10 +269,13 @@ public final class Joiner implements AutoCloseable {
         return new JoiningNode(directoryId, address, shownEdge, host, member, clusterId);
     }
 
-    private static List<String> peers(Reply.Joined joined) {
+    /**
+     * Returns the addresses of the others. A lost predecessor may still be listed at this node's.
+     */
+    private static List<String> peers(Reply.Joined joined, JoiningNode self) {
         return joined.members().stream()
-                .filter(each -> each.id() != joined.member() && !each.raft().isEmpty())
                 .map(Reply.Member::raft)
+                .filter(each -> !each.isEmpty() && !each.equals(self.raft()))
                 .toList();
     }
 
