@@ -245,9 +245,9 @@ class JoinSlowIT {
                 List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
         command.add("io.neurocache.neuroctl.Neuroctl");
         command.addAll(List.of(arguments));
-        command.add("--edge=127.0.0.1:" + node.port());
+
         ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
-        builder.environment().put("NEURO_TOKEN_FILE", file(node, "token").toString());
+        builder.environment().put("NEURO_DATA_DIR", file(node, "").toString());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(exitCode, process.waitFor(), () -> output + node.log());
