@@ -629,7 +629,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         }
         if (request.peer() != null) {
             // It could not detect that a soft purge has made the response stale.
-            finish(() -> cache.responses.unavailable(exchange, "The origin has failed."));
+            finish(() -> cache.responses.text(exchange, 502, "The origin has failed."));
             return;
         }
 

@@ -11,10 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param client its key in a {@link Budget}
  * @param login identifies its connection if it {@linkplain #authenticatesConnection authenticates
  *     connections}; otherwise null. Connections to origins that it uses are then its own
+ * @param isPrefetch whether no visitor waits. Such a request is sent only once, and an origin that
+ *     drops it may still serve visitors
  */
-public record Caller(Object client, @Nullable Object login) {
+public record Caller(Object client, @Nullable Object login, boolean isPrefetch) {
     /** The edge itself. */
     public static final Caller EDGE = new Caller("edge", null);
+
+    /** Creates a caller that does not prefetch. */
+    public Caller(Object client, @Nullable Object login) {
+        this(client, login, false);
+    }
 
     /** Returns the caller with an address. */
     public static Caller of(InetAddress address) {

@@ -447,15 +447,15 @@ final class Fill implements OriginListener {
 
     private void reportForwarded(boolean isCacheable) {
         Route route = request.client().route();
-        if (!isReported && route != null && call != null && peerInfo() == null && !isPrefetch()) {
+        if (!isReported
+                && route != null
+                && call != null
+                && peerInfo() == null
+                && !request.isPrefetch()) {
             long tookMillis = Math.max(0, shared.clock().millis() - startMillis);
             shared.observer().forwarded(request.key(), route, tookMillis, isCacheable);
         }
         isReported = true;
-    }
-
-    private boolean isPrefetch() {
-        return request.client().visitor().isPrefetching(request.head());
     }
 
     private @Nullable PeerResponseInfo peerInfo() {
@@ -625,7 +625,7 @@ final class Fill implements OriginListener {
 
     /** Stops requests for the key from collapsing. What a prefetch got says nothing about them. */
     private void markUncacheable(int status) {
-        if (!isPrefetch()) {
+        if (!request.isPrefetch()) {
             shared.uncacheable().add(request.key(), status, shared.clock().nanoTime());
         }
     }
@@ -654,7 +654,13 @@ final class Fill implements OriginListener {
                     // As after an error response: the others do not wait for such a request again.
                     markUncacheable(failure.kind().status());
                 }
-                close(() -> delivery.fail(failure));
+                close(() -> {
+                    if (request.isPrefetch()) {
+                        // It had one attempt, and the origin may treat visitors better.
+                        waiting.takeJoined().forEach(WaitingRequest::retry);
+                    }
+                    delivery.fail(failure);
+                });
             }
             case STREAMING, CLOSED -> close(Fill::deliverNothing);
             case RELAYING ->

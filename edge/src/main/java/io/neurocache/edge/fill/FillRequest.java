@@ -1,5 +1,6 @@
 package io.neurocache.edge.fill;
 
+import io.neurocache.base.Budget;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.OriginCost;
@@ -54,7 +55,12 @@ public record FillRequest(
 
     /** Returns the client that is charged for the fill. */
     Caller caller() {
-        return Caller.of(client.visitor().address());
+        return new Caller(Budget.clientOf(client.visitor().address()), null, isPrefetch());
+    }
+
+    /** Returns whether an edge has made up the request, this one or a peer. */
+    boolean isPrefetch() {
+        return client.visitor().isPrefetching(head());
     }
 
     /** Returns whether a client may wait longer for the origin than a shared fetch does. */
@@ -85,7 +91,7 @@ public record FillRequest(
     FetchRequest toFetch(
             UpstreamRequestBuilder requests, @Nullable ResponseHead stored, boolean usesPeers) {
         RequestHead toOrigin = requests.shared(client, stored);
-        boolean isWanted = stored == null || client.visitor().isPrefetching(head());
+        boolean isWanted = stored == null || isPrefetch();
         boolean mayAskPeers = isWanted && !skipsPeers && (usesPeers || origins == null);
         return new FetchRequest(
                 key(),

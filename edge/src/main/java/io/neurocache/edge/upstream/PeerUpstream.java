@@ -30,16 +30,22 @@ final class PeerUpstream implements Upstream {
     private final UpstreamCall call;
     private final Peer peer;
     private final RequestHead peerRequest;
+    private final boolean mayFetch;
 
     /** The peer field of the last head; null if the response is not acceptable. */
     private @Nullable PeerResponseInfo accepted;
+
+    /** Whether the peer may have sent the request to the origin. */
+    private boolean mayHaveFetched;
 
     /**
      * Creates an upstream.
      *
      * @param peerRequest the request to send
+     * @param mayFetch whether that request lets the peer ask the origin
      */
-    PeerUpstream(UpstreamCall call, Peer peer, RequestHead peerRequest) {
+    PeerUpstream(UpstreamCall call, Peer peer, RequestHead peerRequest, boolean mayFetch) {
+        this.mayFetch = mayFetch;
         this.call = call;
         this.peer = peer;
         this.peerRequest = peerRequest;
@@ -62,6 +68,12 @@ final class PeerUpstream implements Upstream {
     @Override
     public boolean accepts(ResponseHead head) {
         return accepted != null;
+    }
+
+    /** The origin gets a prefetch only once. */
+    @Override
+    public boolean allowsNext() {
+        return !(mayFetch && mayHaveFetched && call.request.caller().isPrefetch());
     }
 
     /**
@@ -108,6 +120,7 @@ final class PeerUpstream implements Upstream {
         @Override
         public void head(ResponseHead head, long bodyLength) {
             PeerResponseInfo info = PeerResponseInfo.of(head.fields());
+            mayHaveFetched = info != null || head.status() == 502 || head.status() == 504;
 
             boolean counts =
                     info != null
@@ -177,6 +190,7 @@ final class PeerUpstream implements Upstream {
         @Override
         public void failed(OriginFailure failure) {
             drop();
+            mayHaveFetched |= failure.kind() == OriginFailure.Kind.TIMEOUT;
             call.selector.counters.peerFailures.increment();
             listener.failed(failure);
         }

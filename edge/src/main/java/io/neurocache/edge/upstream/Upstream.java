@@ -26,4 +26,9 @@ public interface Upstream {
     default boolean accepts(ResponseHead head) {
         return true;
     }
+
+    /** Returns whether the next upstream may be tried after this one has failed. */
+    default boolean allowsNext() {
+        return true;
+    }
 }

@@ -186,7 +186,7 @@ public final class UpstreamSelector {
     List<Upstream> holdersOf(UpstreamCall call, Known upload) {
         RequestHead request = request(upload.key(), new UploadStep(UploadStep.Kind.READ, 0, 0));
         return holders(peerSet.all(), upload)
-                .<Upstream>map(peer -> new PeerUpstream(call, peer, request))
+                .<Upstream>map(peer -> new PeerUpstream(call, peer, request, false))
                 .toList();
     }
 
@@ -226,7 +226,8 @@ public final class UpstreamSelector {
                             new PeerUpstream(
                                     call,
                                     peer,
-                                    UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch))));
+                                    UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch),
+                                    mayFetch)));
         }
         if (group != null) {
             sources.add(new OriginUpstream(call, group));

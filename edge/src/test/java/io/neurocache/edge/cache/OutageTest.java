@@ -81,6 +81,30 @@ class OutageTest {
         }
     }
 
+    @Test
+    void aDroppedPrefetchFailsNoVisitor() throws Exception {
+        CountDownLatch joined = new CountDownLatch(1);
+        FakeOrigin.Script filter =
+                FakeOrigin.each((request, with) -> {
+                    if (request.field("Sec-Purpose") == null) {
+                        with.send("HTTP/1.1 204 No Content\r\n\r\n");
+                    } else {
+                        with.await(joined);
+                        with.reset();
+                    }
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(filter);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.edge().prefetch(List.of("a"));
+            rig.settle();
+            Call visitor = rig.begin("/cache/a");
+            rig.settle();
+            assertEquals(1, origin.requests().size());
+            joined.countDown();
+            assertEquals(204, visitor.get().statusCode());
+        }
+    }
+
     private static String body(VirtualEdge rig, String path) {
         try {
             return rig.get(path).body();

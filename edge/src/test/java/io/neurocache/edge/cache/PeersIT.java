@@ -570,6 +570,21 @@ class PeersIT {
     }
 
     @Test
+    void aPrefetchThatTheOriginDropsIsSentOnce() throws Exception {
+        try (FakeOrigin dropping = FakeOrigin.start(FakeOrigin.each((_, with) -> with.reset()))) {
+            for (EdgeRig rig : rigs) {
+                rig.edge().activate(new Routes(List.of(route(dropping))));
+            }
+            for (EdgeRig rig : rigs) {
+                CompletableFuture<CacheRefresher.Result> result = new CompletableFuture<>();
+                rig.edge().refresher().refresh("http://host.example/site/a", 0, result::complete);
+                assertEquals(Outcome.MISS, result.get(1, TimeUnit.MINUTES).source());
+            }
+            assertEquals(rigs.size(), dropping.requests().size());
+        }
+    }
+
+    @Test
     void copyingFromPeersAsksNoOrigin() throws Exception {
         String key = "site/popular";
         EdgeRig holder = edge(fetcher(key));

@@ -64,6 +64,12 @@ class PrefetchBudgetTest {
         PURGE,
         /** The origin gives prefetches a shorter lifetime. */
         SHORT_PREFETCHES,
+        /** The origin takes longer than the lifetime. */
+        SLOW_ORIGIN,
+        /** Responses are stale from the start, and served while they are validated. */
+        ALWAYS_STALE,
+        /** The origin fails for visitors of one object, who get stale responses. */
+        BROKEN_PAGE,
         /** So many hits that the others are only sampled. */
         FLOOD;
 
@@ -180,7 +186,15 @@ class PrefetchBudgetTest {
                     plan.oddity == Oddity.SHORT_PREFETCHES && request.field("Sec-Purpose") != null;
             int maxAge = request.target().equals("/hot") ? 3_600 : isShort ? 1 : plan.maxAge;
             boolean isValid = request.field("If-None-Match") != null;
-            with.pause(Duration.ofMillis(plan.delayMillis));
+            int slowMillis = plan.oddity == Oddity.SLOW_ORIGIN ? 2_500 : 0;
+            with.pause(Duration.ofMillis(plan.delayMillis + slowMillis));
+            if (plan.oddity == Oddity.BROKEN_PAGE
+                    && request.target().equals("/0")
+                    && isValid
+                    && request.field("Sec-Purpose") == null) {
+                with.send(FakeOrigin.lines("HTTP/1.1 500 Broken", "Content-Length: 0", "", ""));
+                return;
+            }
             with.send(
                     FakeOrigin.lines(
                             isValid ? "HTTP/1.1 304 Not Modified" : "HTTP/1.1 200 OK",
@@ -194,13 +208,16 @@ class PrefetchBudgetTest {
 
         /** The directives of requests only count if the lifetime is estimated. */
         private String freshness(int seconds) {
+            if (plan.oddity == Oddity.ALWAYS_STALE) {
+                return "Cache-Control: max-age=0, stale-while-revalidate=3";
+            }
             Instant modified = rig.now().minusSeconds(10L * seconds);
             return plan.oddity.fields.contains("Cache-Control")
                     ? "Last-Modified: " + HttpDate.format(modified.toEpochMilli())
-                    : "Cache-Control: max-age="
+                    : "Cache-Control: stale-if-error=600, max-age="
                             + seconds
                             + ", stale-while-revalidate="
-                            + plan.stale;
+                            + (plan.oddity == Oddity.SLOW_ORIGIN ? 5 : plan.stale);
         }
 
         void run() throws IOException {
@@ -231,7 +248,7 @@ class PrefetchBudgetTest {
                     calls.removeFirst().disconnect();
                 }
             }
-            rig.pass(Duration.ofSeconds(2));
+            rig.pass(Duration.ofSeconds(5));
             calls.forEach(Call::disconnect);
         }
 

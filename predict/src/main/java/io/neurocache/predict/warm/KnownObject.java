@@ -248,10 +248,12 @@ final class KnownObject {
         } else {
             waitedAnyway(response);
         }
-        if (arrival >= coldExpires) {
+        // A stale response has saved no request: its validation is forwarded.
+        if (arrival >= coldExpires && response.source() != Source.STALE) {
             origin.earn(budget, now);
-            // So one stored response earns at most once.
-            coldExpires = Math.max(arrival + Math.max(coldLifetime, lifetime - stale), staleAt());
+            // One stored response earns at most once, and so do requests that would share a miss.
+            double seconds = Math.max(Math.max(coldLifetime, lifetime - stale), waitSeconds());
+            coldExpires = Math.max(arrival + seconds, Math.max(staleAt(), now));
         }
         if (unusedFetches > 0) {
             origin.used();

@@ -255,9 +255,9 @@ public final class Warmer {
     }
 
     /**
-     * Counts a request that the cache has sent to an origin, other than a {@link
-     * WarmedCache#fetch}. Must be called for each of them, before {@link #served} for those who
-     * have waited for it.
+     * Counts a request that the cache has sent to an origin to store or validate a response, other
+     * than a {@link WarmedCache#fetch}. Must be called for each of them, before {@link #served} for
+     * those who have waited for it.
      *
      * @param isCacheable whether the response may be stored
      * @param sentAt the time at which it was sent

@@ -90,6 +90,10 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean failOver(FailedAttempt failedAttempt) {
+        if (caller().isPrefetch() && failedAttempt.requestSent()) {
+            attemptEnded(OriginStats.Result.of(failedAttempt.kind()));
+            return false;
+        }
         if (failedAttempt.blamesAddress() && !mayBeWrongProtocol(failedAttempt)) {
             pool.health().failed(address);
             stats().failed(failedAttempt.detail());
