@@ -130,7 +130,7 @@
     <surefire.printSummary>false</surefire.printSummary>
     <failsafe.printSummary>false</failsafe.printSummary>
     <!-- Classes of integration tests that run at once. -->
-    <integration.classes>5</integration.classes>
+    <integration.classes>4</integration.classes>
   </properties>
 
   <dependencyManagement>

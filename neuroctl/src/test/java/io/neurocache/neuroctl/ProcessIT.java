@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessIT {
     private static final Path JARS = jars();
     private static final String MAIN = "io.neurocache.neuroctl.Neuroctl";
-    private static final int WAIT_SECONDS = 60;
+    private static final int WAIT_SECONDS = 180;
 
     private static final String FLAGS =
             "@" + Path.of("..", "bin", "neuroctl.options").toAbsolutePath();

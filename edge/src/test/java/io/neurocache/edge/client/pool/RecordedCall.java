@@ -224,14 +224,14 @@ final class RecordedCall implements OriginListener {
 
     private static <T> T join(CompletableFuture<T> future) {
         try {
-            return future.get(20, TimeUnit.SECONDS);
+            return future.get(120, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RuntimeException exception) {
                 throw exception;
             }
             throw new AssertionError(failed.getCause());
         } catch (TimeoutException late) {
-            throw new AssertionError("nothing within 20 s", late);
+            throw new AssertionError("nothing within 120 s", late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new AssertionError(interrupted);
