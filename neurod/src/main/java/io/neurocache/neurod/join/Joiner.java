@@ -225,7 +225,9 @@ public final class Joiner implements AutoCloseable {
         }
         update(_ ->
                 new Identity(State.JOINED, joined.member(), host, peers(joined, self), "", reset));
-        LOG.info("joined a cluster as n{}", joined.member());
+        LOG.info(
+                "joined a cluster as n{}; its members are rejected until the restart",
+                joined.member());
         return joined.member();
     }
 

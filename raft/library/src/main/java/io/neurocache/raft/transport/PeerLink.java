@@ -52,10 +52,14 @@ public final class PeerLink {
     /** The number of Hellos whose fastest reply counts as the round trip. */
     private static final int MEASURED_HELLOS = 8;
 
+    /** A node that has just joined runs with its old identity for a moment. */
+    private static final long QUIET_NANOS = 5_000_000_000L;
+
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final PortPipelines pipelines;
     private final Supplier<PeerFrame.Hello> hello;
+    private final long createdNanos;
     private final int from;
     private final int to;
     private final Function<PeerFrame.Hello, String> rejectionOf;
@@ -123,6 +127,7 @@ public final class PeerLink {
             Listener listener) {
         this.loop = network.loop();
         this.nanoClock = network.nanoClock();
+        this.createdNanos = nanoClock.getAsLong();
         this.pipelines = network.pipelines();
         this.hello = hello;
         this.from = hello.get().from();
@@ -161,7 +166,9 @@ public final class PeerLink {
 
     /** Logs each reason only once, as connecting is retried forever. */
     private void warnOnce(String format, String reason) {
-        if (!lastWarning.equals(reason)) {
+        if (nanoClock.getAsLong() - createdNanos < QUIET_NANOS) {
+            log.debug(format, from, to, dialer.host(), dialer.port(), reason);
+        } else if (!lastWarning.equals(reason)) {
             lastWarning = reason;
             log.warn(format, from, to, dialer.host(), dialer.port(), reason);
         }
