@@ -102,10 +102,19 @@ class StartFailuresIT {
 
     @Test
     void rejectsAnUnprotectedRaftPortBeforeCreatingFiles() throws Exception {
+        Path nodes =
+                Files.writeString(folder.resolve("nodes.yaml"), "{ 1: 'a:7000', 2: 'b:7000' }");
         expect(
                 2,
                 List.of("is not a loopback address"),
-                options(folder.resolve("data"), "--raft-listen", "0.0.0.0:7000"));
+                options(
+                        folder.resolve("data"),
+                        "--id",
+                        "1",
+                        "--config",
+                        nodes.toString(),
+                        "--raft-listen",
+                        "0.0.0.0:7000"));
         assertFalse(Files.exists(folder.resolve("data")), "a failed start created files");
     }
 
