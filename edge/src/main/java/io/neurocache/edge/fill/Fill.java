@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *                error response, stale-if-error applies   CLOSED: each gets its stale response
  *                bad request, failure, deadline           CLOSED: stale response or an error
  *                the origin is slow                       continues, for its initiator only
+ * a visitor has waited 1 s for a prefetch  continues, for its initiator only
  *                superseded by a purge, no request waits  CLOSED
  * STREAMING      body complete                            CLOSED: published, readers finish
  *                upstream failure                         CLOSED: not stored, responses aborted
@@ -80,6 +81,9 @@ import org.jspecify.annotations.Nullable;
 final class Fill implements OriginListener {
     /** How long a body may take before other requests no longer wait for it. */
     private static final Duration MAX_BODY_TIME = Duration.ofHours(1);
+
+    /** How long visitors wait for the head of a prefetch, which an origin may delay as a bot's. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final ActiveFills fills;
     private final ActiveFills.Shared shared;
@@ -127,6 +131,7 @@ final class Fill implements OriginListener {
     private boolean isReported;
 
     private @Nullable Future<?> deadline;
+    private @Nullable Future<?> patience;
     private @Nullable UpstreamCall call;
     private @Nullable OriginListener relay;
     private @Nullable FillResponse response;
@@ -314,10 +319,24 @@ final class Fill implements OriginListener {
             waitingRequest.cancel();
         } else if (state == State.AWAITING_HEAD && !isDetached) {
             waiting.join(waitingRequest);
+            if (patience == null
+                    && request.isPrefetch()
+                    && !waitingRequest.toFetch().isPrefetch()) {
+                patience =
+                        loop.schedule(this::endPatience, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+            }
         } else if (state == State.STREAMING && current != null) {
             delivery.share(waitingRequest, current, source());
         } else {
             waitingRequest.retry();
+        }
+    }
+
+    /** Lets the visitors who wait for a prefetch send their own request. */
+    private void endPatience() {
+        if (state == State.AWAITING_HEAD) {
+            detach();
+            waiting.takeJoined().forEach(WaitingRequest::retry);
         }
     }
 
@@ -705,6 +724,9 @@ final class Fill implements OriginListener {
         reportForwarded(false);
         if (deadline != null) {
             deadline.cancel(false);
+        }
+        if (patience != null) {
+            patience.cancel(false);
         }
         if (call != null) {
             call.cancel();

@@ -92,7 +92,7 @@ public final class ResumingCall extends ForwardingCall {
      * Requests the missing part from the next upstream, or fails the call if all have been tried.
      */
     private void next(OriginFailure why) {
-        boolean mayTryNext = current == null || current.source.allowsNext();
+        boolean mayTryNext = headGiven || current == null || current.source.allowsNext();
         drop();
         OriginFailure last = why;
         RequestHead what = position > from() ? rest() : request;

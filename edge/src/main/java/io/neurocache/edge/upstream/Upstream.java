@@ -27,7 +27,7 @@ public interface Upstream {
         return true;
     }
 
-    /** Returns whether the next upstream may be tried after this one has failed. */
+    /** Returns whether the next upstream may be tried after this one has failed before its head. */
     default boolean allowsNext() {
         return true;
     }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
@@ -12,6 +13,7 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Origins that are slow, silent or unreachable. */
 class OutageTest {
@@ -81,8 +85,9 @@ class OutageTest {
         }
     }
 
-    @Test
-    void aDroppedPrefetchFailsNoVisitor() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPrefetchThatIsDroppedOrHangsFailsNoVisitor(boolean isDropped) throws Exception {
         CountDownLatch joined = new CountDownLatch(1);
         FakeOrigin.Script filter =
                 FakeOrigin.each((request, with) -> {
@@ -100,8 +105,28 @@ class OutageTest {
             Call visitor = rig.begin("/cache/a");
             rig.settle();
             assertEquals(1, origin.requests().size());
-            joined.countDown();
+            if (isDropped) {
+                joined.countDown();
+            }
+            rig.pass(Duration.ofSeconds(1));
+            assertTrue(visitor.isDone());
             assertEquals(204, visitor.get().statusCode());
+            joined.countDown();
+            rig.settle();
+        }
+    }
+
+    @Test
+    void aPrefetchThatTimesOutStopsTheOthers() throws Exception {
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.awaitEnd()));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.edge().prefetch(List.of("a"));
+            rig.settle();
+            rig.passUntil(() -> rig.edge().activeFills() == 0, () -> "still running");
+            rig.edge().prefetch(List.of("b"));
+            rig.settle();
+            assertEquals(1, origin.requests().size());
         }
     }
 

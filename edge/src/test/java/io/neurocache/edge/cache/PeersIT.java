@@ -44,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Edges that fetch objects from each other. */
 class PeersIT {
@@ -420,8 +422,9 @@ class PeersIT {
         assertEquals("v2", edge(requester).get("/cache/site/a").body());
     }
 
-    @Test
-    void theOriginResumesTheBodyOfAFailedPeer() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOriginResumesTheBodyOfAFailedPeer(boolean isPrefetch) throws Exception {
         String half = "x".repeat(1 << 20);
         CountDownLatch halfway = new CountDownLatch(1);
         CountDownLatch dead = new CountDownLatch(1);
@@ -434,12 +437,21 @@ class PeersIT {
             }
             int fetcher = fetcher("site/a");
             int requester = other(fetcher);
+            if (isPrefetch) {
+                edge(requester).edge().prefetch(List.of("site/a"));
+                Await.until(
+                        () -> edge(requester).edge().counters().peerFills.sum() == 1,
+                        () -> "the prefetch gets no head");
+            }
             HttpRequest request =
                     HttpRequest.newBuilder(edge(requester).uri("/cache/site/a")).build();
             CompletableFuture<HttpResponse<String>> answer =
                     edge(requester)
                             .client()
                             .sendAsync(request, HttpResponse.BodyHandlers.ofString());
+            Await.until(
+                    () -> !isPrefetch || edge(requester).edge().counters().collapsed.sum() == 1,
+                    () -> "the visitor does not join");
             assertTrue(halfway.await(20, TimeUnit.SECONDS), "no request to the origin");
             Await.until(
                     () -> edge(fetcher).edge().serverCounters().bodyBytesSent.sum() > 1000,

@@ -90,16 +90,16 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean failOver(FailedAttempt failedAttempt) {
-        if (caller().isPrefetch() && failedAttempt.requestSent()) {
-            attemptEnded(OriginStats.Result.of(failedAttempt.kind()));
-            return false;
-        }
-        if (failedAttempt.blamesAddress() && !mayBeWrongProtocol(failedAttempt)) {
+        boolean isSentPrefetch = caller().isPrefetch() && failedAttempt.requestSent();
+        // A filter against bots may close the connection, and still serve visitors.
+        boolean mayBeFiltered = isSentPrefetch && failedAttempt.kind() == Kind.CLOSED;
+        if (failedAttempt.blamesAddress() && !mayBeFiltered && !mayBeWrongProtocol(failedAttempt)) {
             pool.health().failed(address);
             stats().failed(failedAttempt.detail());
         }
         boolean mayTryNext =
-                (!hasSentBody() || (!failedAttempt.requestSent() && rewindBody()))
+                !isSentPrefetch
+                        && (!hasSentBody() || (!failedAttempt.requestSent() && rewindBody()))
                         && failedAttempt.mayTryElsewhere(isIdempotent())
                         && addresses.hasNext()
                         && (!failedAttempt.requestSent() || load == null || load.takeRepetition());
