@@ -57,7 +57,9 @@ spec:
             - { name: NEURO_JOIN, value: {{ $nodes }} }
             - { name: NEURO_EXPECT, value: {{ include "neurocache.founders" . | quote }} }
             - { name: NEURO_RAFT_SECRET_FILE, value: /etc/neurocache/secret/secret }
+            {{- if or .Values.sites .Values.config }}
             - { name: NEURO_ORIGINS, value: /etc/neurocache/config/origins.yaml }
+            {{- end }}
             - { name: NEURO_SLAB_SIZE, value: {{ .Values.slabSize }} }
             {{- range $name, $value := .Values.env }}
             - { name: {{ $name }}, value: {{ quote $value }} }
