@@ -24,6 +24,14 @@ prints() {
   grep -qE -- "$1" <<<"$output"
 }
 
+# has_voters COUNT COMMAND...: succeeds if "neuroctl status" shows a healthy cluster of that many nodes, which all vote.
+has_voters() {
+  local status
+  status=$("${@:2}") || true
+  echo "$status" | tee -a steps.log
+  grep -q "^Healthy: $1 of $1" <<<"$status" && ! grep -q ' learner ' <<<"$status"
+}
+
 # start_load ADDRESS PORT [CA-FILE]: requests pages of example.com from now on.
 start_load() {
   python3 "$tests/load.py" "$@" >>load.log &
@@ -47,8 +55,11 @@ measure() {
 # step FUNCTION: the same for a step that must not lose a request. The next steps still run.
 step() {
   measure "$1"
-  if grep -m 5 ' failed ' "$1.requests"; then failed_steps=$((failed_steps + 1)); fi
+  forbid ' failed ' "$1"
 }
+
+# forbid PATTERN STEP: fails the step if one of its requests matches.
+forbid() { if grep -m 5 -P "$1" "$2.requests"; then failed_steps=$((failed_steps + 1)); fi; }
 
 finish() {
   if ((failed_steps > 0)); then echo "$failed_steps steps failed" >&2 && exit 1; fi
