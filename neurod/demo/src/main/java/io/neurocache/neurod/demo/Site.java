@@ -48,9 +48,7 @@ final class Site {
         addFile("/transport.html", HTML, "max-age=60");
         addFile("/transport.js", "text/javascript", "max-age=3600");
         addFile("/logo.svg", "image/svg+xml", "public, max-age=86400");
-        pages.put(
-                "/picture.png",
-                new Page("image/png", "public, max-age=86400, immutable", Picture.png()));
+        addFile("/picture.png", "image/png", "public, max-age=86400, immutable");
         byte[] video = new byte[VIDEO_BYTES];
         new SplittableRandom(1).nextBytes(video); // The same in every run.
         pages.put(

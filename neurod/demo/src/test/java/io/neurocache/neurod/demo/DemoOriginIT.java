@@ -80,8 +80,8 @@ final class DemoOriginIT {
     @Test
     void thePictureIsAPng() throws Exception {
         var image = ImageIO.read(new ByteArrayInputStream(get("/picture.png").body()));
-        assertEquals(Picture.WIDTH, image.getWidth());
-        assertEquals(Picture.HEIGHT, image.getHeight());
+        assertEquals(480, image.getWidth());
+        assertEquals(240, image.getHeight());
     }
 
     @Test
