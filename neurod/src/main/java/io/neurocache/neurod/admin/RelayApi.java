@@ -101,16 +101,26 @@ final class RelayApi {
     }
 
     private Endpoint raftAddress(String to, List<Reply.Member> members) throws RequestException {
-        int id = to.isEmpty() ? raft.status().node() : raft.status().leader();
-        if (to.isEmpty() && members.stream().noneMatch(each -> each.id() == id)) {
-            InetSocketAddress own = raft.address();
-            return Endpoint.parse(
-                    connectable(new Endpoint(own.getHostString(), own.getPort()).toString()));
+        int self = raft.status().node();
+        if (to.isEmpty() && members.stream().noneMatch(each -> each.id() == self)) {
+            return listenAddress();
         }
+        int id = to.isEmpty() ? self : raft.status().leader();
         boolean isAddress = !to.isEmpty() && !to.equals("leader");
         Reply.Member member =
                 find(members, each -> isAddress ? each.raft().equals(to) : each.id() == id);
-        return Endpoint.parse(connectable(member.raft()));
+        // After a pod's restart, its name has the old address for a while. Only certificates of
+        // another CA need the name.
+        var tls = raft.security().tls();
+        return member.id() == self && (tls == null || tls.acceptsGuests())
+                ? listenAddress()
+                : Endpoint.parse(connectable(member.raft()));
+    }
+
+    private Endpoint listenAddress() {
+        InetSocketAddress own = raft.address();
+        return Endpoint.parse(
+                connectable(new Endpoint(own.getHostString(), own.getPort()).toString()));
     }
 
     /**

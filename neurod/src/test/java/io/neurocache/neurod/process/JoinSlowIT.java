@@ -129,6 +129,27 @@ class JoinSlowIT {
         assertEquals(0, second.stop());
     }
 
+    /** For a while after a pod's restart, its name has the old address. */
+    @Test
+    void aNodeReachesItselfWithoutItsAdvertisedName() throws Exception {
+        NeurodProcess node =
+                launch(
+                        "a",
+                        "--raft-listen=0.0.0.0:" + FreePorts.next(),
+                        "--edge-listen=127.0.0.1:" + FreePorts.next(),
+                        "--advertise=moved.invalid");
+        node.awaitReady();
+        String member = "n1 moved.invalid:" + node.raftPort();
+        node.await(
+                () ->
+                        assertDoesNotThrow(() -> members("a", "127.0.0.1", node.raftPort()))
+                                .getFirst()
+                                .startsWith(member),
+                "it publishes the name");
+        String status = neuroctl(node, 0, "status");
+        assertTrue(status.contains("Single node"), status);
+    }
+
     private NeurodProcess host(String name) throws IOException {
         return launch(
                 name,
