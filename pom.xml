@@ -97,7 +97,6 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <build-helper.version>3.6.1</build-helper.version>
-    <git-commit-id.version>9.0.2</git-commit-id.version>
     <jdeb.version>1.15</jdeb.version>
     <maven-antrun.version>3.1.0</maven-antrun.version>
 
@@ -674,24 +673,30 @@
       </modules>
       <build>
         <plugins>
+          <!-- The usual plugin for this reports the main checkout's commit in a git worktree. -->
           <plugin>
-            <groupId>io.github.git-commit-id</groupId>
-            <artifactId>git-commit-id-maven-plugin</artifactId>
-            <version>${git-commit-id.version}</version>
-            <configuration>
-              <useNativeGit>true</useNativeGit>
-              <abbrevLength>8</abbrevLength>
-              <dateFormat>yyyyMMddHHmmss</dateFormat>
-              <dateFormatTimeZone>UTC</dateFormatTimeZone>
-              <includeOnlyProperties>git.commit.id.abbrev,git.commit.time</includeOnlyProperties>
-              <skipPoms>false</skipPoms>
-              <verbose>false</verbose>
-            </configuration>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>${maven-antrun.version}</version>
             <executions>
               <execution>
+                <id>commit</id>
+                <phase>initialize</phase>
                 <goals>
-                  <goal>revision</goal>
+                  <goal>run</goal>
                 </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="git" outputproperty="commit.id" logError="true" failonerror="true">
+                      <arg line="rev-parse --short=8 HEAD" />
+                    </exec>
+                    <exec executable="git" outputproperty="commit.time" logError="true" failonerror="true">
+                      <env key="TZ" value="UTC" />
+                      <arg line="log -1 --no-show-signature --format=%cd --date=format-local:%Y%m%d%H%M%S" />
+                    </exec>
+                  </target>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -82,7 +82,7 @@
             </goals>
             <configuration>
               <name>packages.version</name>
-              <replacement>-${git.commit.time}.g${git.commit.id.abbrev}</replacement>
+              <replacement>-${commit.time}.g${commit.id}</replacement>
             </configuration>
           </execution>
           <execution>
@@ -93,7 +93,7 @@
             </goals>
             <configuration>
               <name>deb.version</name>
-              <replacement>~${git.commit.time}.g${git.commit.id.abbrev}</replacement>
+              <replacement>~${commit.time}.g${commit.id}</replacement>
             </configuration>
           </execution>
         </executions>
@@ -258,7 +258,7 @@
                   <property name="archive" value="${packages.folder}/${packages.name}.tar.gz" />
                   <property name="image" value="${packages.folder}/${packages.name}.oci.tar" />
                   <property name="version" value="${packages.version}" />
-                  <property name="commit" value="${git.commit.id.abbrev}" />
+                  <property name="commit" value="${commit.id}" />
                   <property name="libraries" value="${system.libraries}" />
                   <property name="loader" value="${system.loader}" />
                 </ant>

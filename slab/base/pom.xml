@@ -36,7 +36,7 @@
     <profile>
       <id>packages</id>
       <properties>
-        <build.version>${project.version}+${git.commit.id.abbrev}</build.version>
+        <build.version>${project.version}+${commit.id}</build.version>
         <maven.jar.forceCreation>true</maven.jar.forceCreation>
       </properties>
       <build>
