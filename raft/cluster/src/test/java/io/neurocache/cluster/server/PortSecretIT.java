@@ -225,6 +225,15 @@ class PortSecretIT {
     }
 
     @Test
+    void aGuestThatSendsMoreThanOneFrameCanHoldIsNotDecrypted() throws IOException {
+        var _ = startForGuests(new CompletableFuture<>());
+
+        assertThrows(
+                IOException.class,
+                () -> askAsGuest(HASH, "x".repeat(2 * GuestHandler.MAX_REQUEST_BYTES)));
+    }
+
+    @Test
     void aGuestSendsNothingToAnotherCluster() throws IOException {
         List<String> requests = startForGuests(new CompletableFuture<>());
         String other = OTHER.requireSecret().authority().hash();

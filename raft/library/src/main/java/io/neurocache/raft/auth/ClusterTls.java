@@ -50,6 +50,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
+
+    /** Any client may choose the key exchange, and the other groups cost many times as much. */
+    private static final String[] CHEAP_GROUPS = {"x25519", "secp256r1"};
+
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 
     /** A TLS alert does not say what is wrong with a certificate. */
@@ -173,6 +177,7 @@ public final class ClusterTls {
         parameters.setProtocols(PROTOCOLS);
         if (acceptsGuests()) {
             parameters.setWantClientAuth(true);
+            parameters.setNamedGroups(CHEAP_GROUPS);
         } else {
             parameters.setNeedClientAuth(true);
         }

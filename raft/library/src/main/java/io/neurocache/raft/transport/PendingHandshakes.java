@@ -1,6 +1,7 @@
 package io.neurocache.raft.transport;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import io.neurocache.base.Budget;
 import java.util.HashMap;
@@ -65,7 +66,9 @@ public final class PendingHandshakes {
         if (waiting.containsKey(channel)) {
             completed(channel);
             log.debug("{} closed: {}", channel.remoteAddress(), reason);
-            var _ = channel.close();
+            // Not through the TLS handler, which would wait for its task to send an alert.
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            var _ = first == null ? channel.close() : first.close();
         }
     }
 

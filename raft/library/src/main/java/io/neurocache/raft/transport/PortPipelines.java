@@ -38,11 +38,14 @@ public final class PortPipelines {
     /** During a TLS handshake, the JDK also buffers a message of up to 32 KiB. */
     private static final int TLS_HANDSHAKE_BYTES = TLS_CONNECTION_BYTES + (32 << 10);
 
+    /** The frame of a guest, and the TLS records around it. */
+    private static final int GUEST_BYTES = GuestHandler.MAX_REQUEST_BYTES + 256;
+
     private final Supplier<PortSecurity> security;
     private final LoopBuffers buffers;
     private final PendingHandshakes incoming;
     private final PendingHandshakes outgoing;
-    private final Executor handshakes;
+    private final HandshakeTasks tasks;
     private volatile @Nullable GuestHandler guests;
 
     /**
@@ -57,7 +60,7 @@ public final class PortPipelines {
         this.buffers = buffers;
         this.incoming = new PendingHandshakes(buffers.handshakeBytes());
         this.outgoing = new PendingHandshakes(buffers.handshakeBytes());
-        this.handshakes = handshakes;
+        this.tasks = new HandshakeTasks(handshakes);
     }
 
     /** Sets the handler for the guests of later connections. Safe from any thread. */
@@ -84,16 +87,20 @@ public final class PortPipelines {
         SSLEngine engine = tls.serverEngine();
         // Every client is a guest until its certificate is known.
         var guest = new FrameConnection(new GuestReceiver(guests, channel.eventLoop()), buffers);
+        HandshakeInput input = new HandshakeInput();
+        TlsHandler handler = new TlsHandler(engine, tasks.of(channel));
         Runnable onOpen =
                 () -> {
                     if (ClusterTls.isAuthenticated(engine.getSession())) {
                         incoming.completed(channel);
-                        pipeline.remove(guest)
+                        pipeline.remove(input)
+                                .remove(guest)
                                 .addLast(new FrameConnection(receiver.get(), buffers));
+                    } else {
+                        handler.limitInput(GUEST_BYTES);
                     }
                 };
-        tls(pipeline, engine, new TlsGate(onTlsFailure, onOpen));
-        pipeline.addLast(guest);
+        pipeline.addLast(input, handler, new TlsGate(onTlsFailure, onOpen), guest);
     }
 
     /**
@@ -112,7 +119,8 @@ public final class PortPipelines {
         if (tls != null) {
             outgoing.add(channel, HANDSHAKE_BYTES);
             TlsGate gate = new TlsGate(onTlsFailure, () -> outgoing.completed(channel));
-            tls(channel.pipeline(), tls.clientEngine(host, port), gate);
+            channel.pipeline()
+                    .addLast(new TlsHandler(tls.clientEngine(host, port), tasks.of(channel)), gate);
         }
         channel.pipeline().addLast(new FrameConnection(receiver, buffers));
     }
@@ -122,12 +130,6 @@ public final class PortPipelines {
         options.setOption(ChannelOption.SO_KEEPALIVE, true);
         options.setOption(EpollChannelOption.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
         options.setOption(EpollChannelOption.TCP_KEEPINTVL, KEEP_ALIVE_SECONDS);
-    }
-
-    private void tls(ChannelPipeline pipeline, SSLEngine engine, TlsGate gate) {
-        SslHandler handler = TlsGate.newHandler(engine, handshakes);
-        handler.setHandshakeTimeoutMillis(PendingHandshakes.HANDSHAKE_MILLIS);
-        pipeline.addLast(handler, gate);
     }
 
     /** Returns the memory of an idle connection. */

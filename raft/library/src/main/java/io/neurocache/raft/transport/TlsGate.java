@@ -13,9 +13,7 @@ import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.WireException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,22 +45,6 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     TlsGate(Consumer<String> onFailure, Runnable onOpen) {
         this.onFailure = onFailure;
         this.onOpen = onOpen;
-    }
-
-    /** Returns a TLS handler for a place before the gate. */
-    static SslHandler newHandler(SSLEngine engine, Executor tasks) {
-        return new SslHandler(engine, tasks) {
-            // A task may fail after the connection has closed, when no gate follows any more.
-            @Override
-            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause)
-                    throws Exception {
-                if (ctx.isRemoved()) {
-                    log.debug("TLS error of a closed connection: {}", cause.getMessage());
-                } else {
-                    super.exceptionCaught(ctx, cause);
-                }
-            }
-        };
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
 
 /** Handshakes in memory between sides that have only a secret. */
@@ -71,6 +72,16 @@ final class ClusterTlsTest {
 
     private ClusterTls node(String... lines) {
         return ClusterTls.ofNode(SharedSecret.of(List.of(lines)), () -> now);
+    }
+
+    @Test
+    void aClientCannotChooseAnExpensiveKeyExchange() {
+        SSLEngine client = node(OLD).clientEngine("any.example", 7000);
+        SSLParameters parameters = client.getSSLParameters();
+        parameters.setNamedGroups(new String[] {"secp521r1"});
+        client.setSSLParameters(parameters);
+
+        assertFalse(Handshake.of(client, node(OLD).serverEngine()).server.failure.isEmpty());
     }
 
     @Test

@@ -1,0 +1,127 @@
+package io.neurocache.raft.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.raft.auth.PortSecurity;
+import io.neurocache.raft.auth.SharedSecret;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What clients without a certificate can make a port hold while its TLS thread is busy. */
+class PortPipelinesTest {
+    private static final PortSecurity SECURITY =
+            PortSecurity.ofNode(SharedSecret.of(List.of("s".repeat(32))));
+
+    /** The handshakes that fit into a quarter of the memory. */
+    private static final int PENDING = 9;
+
+    private final Queue<Runnable> worker = new ArrayDeque<>();
+    private final PortPipelines pipelines =
+            new PortPipelines(() -> SECURITY, new LoopBuffers(2 << 20), worker::add);
+    private final List<EmbeddedChannel> channels = new ArrayList<>();
+    private final ByteBuffer hello = ByteBuffer.allocate(1 << 15);
+
+    @BeforeEach
+    void recordAClientHello() throws SSLException {
+        Objects.requireNonNull(SECURITY.tls())
+                .clientEngine("a", 7000)
+                .wrap(ByteBuffer.allocate(0), hello);
+        hello.flip();
+    }
+
+    @AfterEach
+    void closeAll() {
+        for (EmbeddedChannel channel : channels) {
+            channel.unsafe().closeForcibly();
+            channel.releaseOutbound();
+        }
+    }
+
+    private EmbeddedChannel sendHello(String address) {
+        EmbeddedChannel channel =
+                new EmbeddedChannel() {
+                    @Override
+                    protected SocketAddress remoteAddress0() {
+                        return new InetSocketAddress(address, 1);
+                    }
+                };
+        channel.freezeTime();
+        channels.add(channel);
+        pipelines.initServer(channel, () -> new GuestReceiver(null, Runnable::run), _ -> {});
+        channel.writeInbound(Unpooled.copiedBuffer(hello));
+        return channel;
+    }
+
+    private void flood() {
+        for (int i = 0; i < 10 * PENDING; i++) {
+            sendHello("192.0.2.1");
+        }
+    }
+
+    @Test
+    void aFloodLeavesNoMoreConnectionsAndTasksThanTheLimit() {
+        flood();
+
+        assertEquals(PENDING, channels.stream().filter(EmbeddedChannel::isOpen).count());
+        assertEquals(PENDING, worker.size());
+    }
+
+    @Test
+    void anotherAddressWaitsForOneTaskOfAFlood() {
+        flood();
+        EmbeddedChannel member = sendHello("192.0.2.2");
+
+        worker.remove().run();
+        worker.remove().run();
+        member.runPendingTasks();
+
+        assertFalse(member.outboundMessages().isEmpty(), "it has got the ServerHello");
+    }
+
+    @Test
+    void theNewestTaskOfAnAddressRunsFirst() {
+        flood();
+
+        worker.remove().run();
+        channels.getLast().runPendingTasks();
+
+        assertFalse(channels.getLast().outboundMessages().isEmpty());
+    }
+
+    @Test
+    void readingStopsAfterTheBytesOfAHandshake() {
+        EmbeddedChannel channel = sendHello("192.0.2.1");
+        AtomicInteger reads = new AtomicInteger();
+        channel.pipeline()
+                .addFirst(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void read(ChannelHandlerContext ctx) {
+                                reads.incrementAndGet();
+                            }
+                        });
+
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[HandshakeInput.MAX_BYTES]));
+
+        assertTrue(channel.isOpen());
+        assertFalse(channel.config().isAutoRead());
+        assertEquals(0, reads.get());
+    }
+}
