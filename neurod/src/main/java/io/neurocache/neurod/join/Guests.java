@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves clients of the Raft port that have no certificate. A member gives the secret for a valid
@@ -25,6 +27,8 @@ final class Guests implements GuestHandler {
 
     private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_REQUESTS = 64;
+    private static final Reply TRY_AGAIN = new Reply("", "", false, "", "");
+    private static final Logger LOG = LoggerFactory.getLogger(Guests.class);
 
     private final Joiner joiner;
     private final Invitations invitations;
@@ -50,31 +54,41 @@ final class Guests implements GuestHandler {
     /** Sends a request if the server has a certificate of the CA with this hash. */
     static Reply send(Endpoint server, String authority, Request request, Duration timeout)
             throws IOException {
-        byte[] json = AdminJson.write(request).getBytes(UTF_8);
-        byte[] reply = GuestClient.exchange(server, authority, json, timeout);
+        byte[] reply = GuestClient.exchange(server, authority, json(request), timeout);
         return AdminJson.read(new String(reply, UTF_8), Reply.class);
     }
 
     @Override
     public CompletionStage<byte[]> handle(byte[] request) {
         if (!requests.tryAcquire()) {
-            return CompletableFuture.failedStage(new IOException("too many guests"));
+            return CompletableFuture.completedStage(json(TRY_AGAIN));
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         Thread.ofVirtual()
                 .name("guest")
                 .start(() -> {
                     try {
-                        Reply found =
-                                serve(AdminJson.read(new String(request, UTF_8), Request.class));
-                        reply.complete(AdminJson.write(found).getBytes(UTF_8));
-                    } catch (IOException | InterruptedException | RuntimeException e) {
+                        reply.complete(
+                                json(
+                                        serve(
+                                                AdminJson.read(
+                                                        new String(request, UTF_8),
+                                                        Request.class))));
+                    } catch (IOException e) {
+                        // Anyone can cause this, so it must not fill the log.
+                        LOG.debug("cannot serve a guest: {}", e.getClass().getSimpleName());
+                        reply.complete(json(TRY_AGAIN));
+                    } catch (InterruptedException | RuntimeException e) {
                         reply.completeExceptionally(e);
                     } finally {
                         requests.release();
                     }
                 });
         return reply;
+    }
+
+    private static byte[] json(Object message) {
+        return AdminJson.write(message).getBytes(UTF_8);
     }
 
     private Reply serve(Request request) throws IOException, InterruptedException {

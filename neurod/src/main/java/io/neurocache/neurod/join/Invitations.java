@@ -43,6 +43,11 @@ record Invitations(ClusterStore store, InstantSource clock) {
         });
     }
 
+    /** Returns whether this cluster has made an invitation, and not dropped it yet. */
+    boolean contains(String secret) throws IOException, InterruptedException {
+        return parse(store.read(KEY)).containsKey(hash(secret));
+    }
+
     /** Returns why a node cannot use an invitation, or "". Writes nothing. */
     String check(String secret, String node) throws IOException, InterruptedException {
         return use(parse(store.read(KEY)), secret, node);

@@ -155,7 +155,8 @@ public final class JoinApi {
                 : body.address;
     }
 
-    private int join(Invitation invitation, Body body) throws RequestException, IOException {
+    private int join(Invitation invitation, Body body)
+            throws RequestException, IOException, InterruptedException {
         requireOpenPort();
         rejectIf(
                 !settings.nodes().isEmpty(),
@@ -165,7 +166,11 @@ public final class JoinApi {
                 "This node has --raft-secret-file: start it with --join HOST instead.");
         boolean isMember = !joiner.isWaiting() && !joiner.cluster.isRemoved();
         boolean isOwn = joiner.secret().authority().hash().startsWith(invitation.authority());
-        if (isMember && isOwn) {
+        // Hosts from one disk image have the same secret, but each has a cluster of its own.
+        if (isMember
+                && isOwn
+                && (joiner.edges.members().size() > 1
+                        || invitations.contains(invitation.secret()))) {
             return settings.id();
         }
         String loss = body.force ? "" : loss(isMember);

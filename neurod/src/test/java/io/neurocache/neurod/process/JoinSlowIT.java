@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.GuestClient;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.raft.ByteString;
@@ -65,6 +66,12 @@ class JoinSlowIT {
         assertRejected(b, invitation, "unknown.invalid", "cannot reach this node");
         assertRejected(b, invite(a, "1ms"), "", "expired");
         assertEquals(ownSecret, secret("b"));
+        String authority = SharedSecret.of(List.of(secret("a"))).authority().hash();
+        Endpoint port = new Endpoint("127.0.0.1", a.raftPort());
+        byte[] reply =
+                GuestClient.exchange(
+                        port, authority, "no JSON".getBytes(UTF_8), Duration.ofSeconds(60));
+        assertTrue(new String(reply, UTF_8).startsWith("{\"secret\":\"\""));
         assertEquals(List.of(addresses(1, a)), members("a", "127.0.0.1", a.raftPort()));
 
         assertTrue(neuroctl(b, 0, "join", invitation).contains("this node is n2"));
@@ -100,6 +107,22 @@ class JoinSlowIT {
             assertFalse(node.log().contains(token) || node.log().contains(secret("a")), node::log);
             assertFalse(node.log().contains(" ERROR "), node::log);
         }
+    }
+
+    @Test
+    void aHostFromTheSameImageJoins() throws Exception {
+        for (String name : List.of("a", "b")) {
+            Files.createDirectory(folder.resolve(name));
+            Files.writeString(folder.resolve(name).resolve("secret"), "s".repeat(32));
+        }
+        NeurodProcess a = host("a");
+        NeurodProcess b = host("b");
+        nodes.forEach(NeurodProcess::awaitReady);
+        String invitation = invite(a, "1h");
+
+        assertEquals("{\"node\":1}", text(join(a, invitation, "")), "on the host that invited");
+        assertEquals("{\"node\":2}", text(join(b, invitation, "")));
+        awaitHealthy(b);
     }
 
     @Test
