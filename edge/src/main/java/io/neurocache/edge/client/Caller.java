@@ -2,7 +2,6 @@ package io.neurocache.edge.client;
 
 import io.neurocache.base.Budget;
 import io.neurocache.edge.http.RequestHead;
-import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +20,6 @@ public record Caller(Object client, @Nullable Object login, boolean isPrefetch) 
     /** Creates a caller that does not prefetch. */
     public Caller(Object client, @Nullable Object login) {
         this(client, login, false);
-    }
-
-    /** Returns the caller with an address. */
-    public static Caller of(InetAddress address) {
-        return new Caller(Budget.clientOf(address), null);
     }
 
     /**
