@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         header = "End an upgrade now: raise the cluster version.",
         description =
                 "The old build cannot start afterwards. Without this command, the leader waits for"
-                    + " a day.\n",
+                        + " a day.\n",
         footer = {"neuroctl cluster finalize", "neuroctl cluster finalize --timeout 30s"})
 public final class ClusterFinalizeCommand implements Action {
     @Override
