@@ -178,7 +178,7 @@ record Health(List<Node> nodes, List<String> behind) {
                 }
             }
         }
-        List<Node> nodes = results(ofMembers);
+        List<Node> nodes = markReplaced(results(ofMembers));
         Set<Long> clusters = nodes.stream().map(Node::clusterId).collect(Collectors.toSet());
         for (Node other : results(ofOthers)) {
             boolean isForeign = other.clusterId() != 0 && !clusters.contains(other.clusterId());
@@ -189,6 +189,31 @@ record Health(List<Node> nodes, List<String> behind) {
         Health health = new Health(nodes);
         Optional<NodeStatus> leader = health.leader();
         return leader.isEmpty() ? health : new Health(nodes, behind(nodes, leader.get(), io));
+    }
+
+    /** Marks members as unreachable whose address now belongs to another member. */
+    static List<Node> markReplaced(List<Node> members) {
+        List<Node> result = new ArrayList<>();
+        for (Node node : members) {
+            String found = node.status().map(status -> Node.name(status)).orElse(node.name());
+            boolean isReplaced =
+                    !found.equals(node.name())
+                            && members.stream()
+                                    .anyMatch(other ->
+                                            other.name().equals(found)
+                                                    && other.address().equals(node.address()));
+            result.add(
+                    isReplaced
+                            ? new Node(
+                                    node.name(),
+                                    node.address(),
+                                    node.votes(),
+                                    Optional.empty(),
+                                    EdgeMetrics.NONE,
+                                    found + " has its address")
+                            : node);
+        }
+        return result;
     }
 
     /** Returns the members; none if no endpoint responds or knows all their addresses. */

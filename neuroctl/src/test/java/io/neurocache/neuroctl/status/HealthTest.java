@@ -32,6 +32,26 @@ public class HealthTest {
         assertEquals("Healthy: 3 of 3 nodes, leader n1 (term 7)", health.summary());
     }
 
+    private static Health.Node learner(String name, int respondsAs) {
+        Optional<NodeStatus> status = Optional.of(status(respondsAs, "learner"));
+        return new Health.Node(name, "h:2", false, status, EdgeMetrics.NONE, "");
+    }
+
+    @Test
+    void twoNodesWithOneVoterAreHealthy() {
+        Health health = new Health(List.of(up(1, "leader"), learner("n2", 2)));
+        assertTrue(health.isHealthy());
+        assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", health.summary());
+    }
+
+    @Test
+    void aNodeAtTheAddressOfALostMemberCountsOnce() {
+        List<Health.Node> replies = List.of(up(1, "leader"), learner("n2", 3), learner("n3", 3));
+        Health health = new Health(Health.markReplaced(replies));
+        assertEquals("Degraded: n2 unreachable, quorum intact", health.summary());
+        assertEquals("n3 has its address", health.nodes().get(1).error());
+    }
+
     @Test
     void anUnreachableMemberIsNamedAndKeepsItsRow() {
         Health health = new Health(List.of(up(1, "leader"), up(2, "follower"), DOWN));

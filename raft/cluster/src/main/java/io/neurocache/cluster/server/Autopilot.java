@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>There are one, three or five voters. Each change goes from one such set to the next.
  *   <li>A learner gets a vote once it is <em>stable</em>: it has kept up for some seconds.
- *   <li>A member is <em>lost</em> after a long absence, or when a stable member has its address.
+ *   <li>A member is <em>lost</em> after a long absence, or when another member has its address.
  *       Only then does it lose its vote, so restarts change nothing.
  *   <li>Silence never takes a cluster from three voters to one, which would leave acknowledged
  *       writes on a single disk. A removal does.
@@ -181,8 +181,17 @@ record Autopilot(Configuration members, int leader, Map<Integer, Peer> peers, Du
                 .orElse("n%d has been away for %d s".formatted(id, maxAbsence.toSeconds()));
     }
 
+    /** Returns the node at the address of a member. To inherit a vote, it must be stable. */
     private Optional<Integer> successor(int id) {
-        return members.learners().stream().filter(sameAddress(id)).filter(this::isStable).findAny();
+        return members.isVoter(id)
+                ? members.learners().stream()
+                        .filter(sameAddress(id))
+                        .filter(this::isStable)
+                        .findAny()
+                : members.all().stream()
+                        .filter(sameAddress(id))
+                        .filter(other -> !is(other, State.AWAY))
+                        .findAny();
     }
 
     private Predicate<Integer> sameAddress(int id) {

@@ -154,6 +154,21 @@ class AutopilotTest {
                 assertDecides("voters n1").text());
     }
 
+    @ParameterizedTest
+    @CsvSource({"3,4", "4,3"})
+    void aLearnerIsDroppedAsSoonAsAnotherMemberRespondsAtItsAddress(int other, int stays) {
+        cluster(3, 2);
+        place(5, "cache-" + other);
+        see(5, State.AWAY, 1);
+        see(other, State.AWAY, 0);
+        see(stays, State.BEHIND, 0);
+        assertNoChange();
+        see(other, State.BEHIND, 0);
+        assertEquals(
+                "n5 is no longer a member, because n" + other + " has the address of n5",
+                assertDecides("voters n1, n2, n3; learners n4").text());
+    }
+
     @Test
     void learnersOfAnOperatorKeepTheirRole() {
         cluster(1, 3);
