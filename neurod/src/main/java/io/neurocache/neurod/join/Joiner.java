@@ -268,7 +268,7 @@ public final class Joiner implements AutoCloseable {
         HostPort edge = RaftSettings.edgeAddress(settings, host, settings.listen().port());
         String shownEdge = edge.port() == 0 ? "" : edge.toString();
         String address = raftAddress(host).toString();
-        return new JoiningNode(directoryId, address, shownEdge, host, member, clusterId);
+        return new JoiningNode(directoryId, address, shownEdge, member, clusterId);
     }
 
     /**

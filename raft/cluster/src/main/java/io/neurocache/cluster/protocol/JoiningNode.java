@@ -1,7 +1,6 @@
 package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.neurocache.base.Check;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.Default;
 
@@ -11,7 +10,6 @@ import io.neurocache.raft.wire.Default;
  * @param directoryId the ID of its Raft directory, from 1, which identifies it
  * @param raft its Raft address, host:port
  * @param edge the address of its edge, host:port, or empty
- * @param host the name of its host, for log messages, or empty
  * @param member the id that it got earlier, or {@link HardState#NONE}
  * @param clusterId the ID of the cluster whose data it has; 0 if it has none
  */
@@ -19,7 +17,6 @@ public record JoiningNode(
         @JsonProperty("directory") long directoryId,
         String raft,
         @Default String edge,
-        @Default String host,
         @Default int member,
         @Default long clusterId) {
     /** The highest id that a node gets. The next one is for nodes that still wait to join. */
@@ -28,9 +25,7 @@ public record JoiningNode(
     public JoiningNode {
         Limits.checkRange("directory", directoryId, 1, Long.MAX_VALUE);
         Limits.checkReachable(raft, edge);
-        Check.argument(
-                host.matches("\\p{Graph}{0,253}"),
-                "\"host\" must have at most 253 printable ASCII characters");
+
         Limits.checkRange("member", member, HardState.NONE, MAX_ID);
     }
 }

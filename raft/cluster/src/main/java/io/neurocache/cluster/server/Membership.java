@@ -161,8 +161,7 @@ final class Membership {
                         new MemberEndpoints(joining.raft(), joining.edge()));
         if (changes.change(
                 target.withJoins(isNew ? new Joins(id, listed.directories()) : listed), pending)) {
-            String host = joining.host().isEmpty() ? "" : " (" + joining.host() + ")";
-            log.info("n{}{} at {} joins as a learner", id, host, joining.raft());
+            log.info("n{} at {} joins as a learner", id, joining.raft());
         }
     }
 
