@@ -77,6 +77,8 @@ class JoinSlowIT {
         assertTrue(neuroctl(b, 0, "join", invitation).contains("this node is n2"));
         assertTrue(text(send(b, "GET", "/admin/origins", "")).contains("shop/**"));
         assertEquals(secret("a"), secret("b"));
+        assertFalse(b.log().matches("(?s).* WARN [^\\n]*rejected a peer.*"), b::log);
+        assertTrue(neuroctl(a, 0, "status").contains("Healthy: 2 of 2 nodes"), "with one voter");
         assertEquals("{\"node\":2}", text(join(b, invitation, "")), "a repeated command");
         assertRejected(a, invite(c, "1h"), "", "has other members");
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The incoming connections of the Raft port. Tracks which belong to servers and which have unsent
@@ -83,16 +84,20 @@ final class Connections {
         return peers.hello(hello.from());
     }
 
-    /** Logs that this server has rejected another one. */
+    /**
+     * Logs that this server has rejected another one. That is normal for one that is alone: when it
+     * joins a cluster, the members connect before it has restarted with their secret.
+     */
     void rejectedPeer(String address, String message) {
         rejected++;
         if (mayWarn()) {
-            log.warn(
-                    "n{} rejected a peer connection from {}: {} ({} rejected so far)",
-                    config.id(),
-                    address,
-                    message,
-                    rejected);
+            log.atLevel(peers.isAlone() ? Level.INFO : Level.WARN)
+                    .log(
+                            "n{} rejected a peer connection from {}: {} ({} rejected so far)",
+                            config.id(),
+                            address,
+                            message,
+                            rejected);
         }
     }
 

@@ -221,6 +221,11 @@ final class Peers {
         return link == null ? "" : link.rejection();
     }
 
+    /** Returns whether this server is the only member of its cluster. */
+    boolean isAlone() {
+        return configuration.contains(config.id()) && configuration.all().size() == 1;
+    }
+
     /** Returns whether the connection to a member is open. */
     boolean isConnected(int member) {
         PeerLink link = links.get(member);
