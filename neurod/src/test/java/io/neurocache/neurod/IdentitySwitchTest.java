@@ -125,6 +125,18 @@ final class IdentitySwitchTest {
         }
     }
 
+    /** A server whose settings name only itself would refuse to have damaged data replaced. */
+    @Test
+    void aFounderWithPeersHasNoMembersInItsSettings() throws Exception {
+        fill();
+        new Identity(State.FOUNDER, 1, "", PEERS, "", null).write(data);
+
+        Settings settings = start();
+
+        assertEquals(State.FOUNDER, settings.join().identity().state());
+        assertFalse(RaftSettings.isAlone(settings));
+    }
+
     @Test
     void anEmptyNodeWaitsOnlyWithTheJoinOption() throws Exception {
         assertTrue(RaftSettings.isAlone(start()));

@@ -31,9 +31,10 @@ public final class SnapshotRestoreCommand implements Action {
             """
             Tokens that were revoked later are valid again. Objects without an origin are lost.
             Restore on one node only: each restored directory is a cluster of its own. Next:
-            1. In nodes.yaml, give all other nodes "role: joins".
+            1. Without --raft-secret-file, copy the file "secret" of an old data directory into it.
             2. Start this node with the restored directory, and the others with empty ones.
-            3. Add each of the others: neuroctl cluster add --help. Then remove "role: joins".
+               With a nodes.yaml, first give the others "role: joins".
+            3. Add the others: neuroctl invite, or with a nodes.yaml neuroctl cluster add.
             4. Check neuroctl token list, and revoke those tokens again.\
             """;
 

@@ -53,8 +53,8 @@ class LostMajoritySlowIT {
             String output =
                     neuroctl(
                             command.substring("neuroctl ".length())
-                                    .replace("/var/lib/neurocache/new", restored.toString())
-                                    .replace("/var/lib/neurocache/1", survivor.toString())
+                                    .replace("/var/lib/neurocache.old", survivor.toString())
+                                    .replace("/var/lib/neurocache", restored.toString())
                                     .replace("backup.snap", backup.toString()));
             for (String warning : List.of("one node only", "valid again", "origin are lost")) {
                 assertTrue(output.contains(warning), output);
