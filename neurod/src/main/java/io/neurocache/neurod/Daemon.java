@@ -211,6 +211,10 @@ public final class Daemon {
                             certificates,
                             this::loadCertificates,
                             () -> request(Request.UPDATE));
+            if (settings.lacksClusterOrigins()) {
+                // Reports the errors, and repeats the attempt.
+                reloader.reload();
+            }
             reloader.update();
             reloader.openIfConfigured();
             hasStarted = true;
@@ -275,7 +279,7 @@ public final class Daemon {
                 new HostPort(settings.listen().host(), node.edge.address().getPort()).toString();
         LOG.info("ready on http://{} and https://{}", shown, shown);
         if (!reloader.isOpen()) {
-            LOG.info("waiting for the cluster's configuration before serving sites");
+            LOG.info("serving no sites until the cluster's configuration is active");
         }
 
         if (!settings.listen().isLoopback()) {

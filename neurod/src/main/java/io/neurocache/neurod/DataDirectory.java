@@ -45,9 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directory of a node, locked by this process. It contains {@code VERSION} (the cluster
- * version), {@code lock} (the owner's process id), {@code token}, {@code secret}, {@code identity},
- * {@code values}, {@code slab/}, {@code raft/}, {@code tls/} and {@code events/}.
+ * The data directory of a node, locked by this process. docs/reference/configuration.md lists its
+ * files.
  *
  * <p>Confined to the daemon's main thread; any thread may use the paths.
  */

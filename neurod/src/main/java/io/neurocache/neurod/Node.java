@@ -12,7 +12,7 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
-import io.neurocache.edge.exchange.ResponseListener;
+import io.neurocache.edge.exchange.RequestRecord;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.neurod.accesslog.AccessLog;
@@ -25,6 +25,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.AccessLogSettings;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
@@ -53,6 +54,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,9 +86,10 @@ final class Node implements AutoCloseable {
     final OperatorHandler operators;
     final NodeEvents events;
     final NodeMetrics metrics;
-    final Optional<AccessLog> accessLog;
 
-    /** Whether an earlier process has had the cluster's configuration and certificates. */
+    /**
+     * Whether it starts with the cluster's configuration and certificates of an earlier process.
+     */
     final boolean wasConfigured;
 
     /** Exists once the node has had them. It is lost together with the Raft data. */
@@ -102,6 +105,9 @@ final class Node implements AutoCloseable {
 
     /** Whether the slab started empty and has not been warmed. Confined to the main thread. */
     private boolean isCold;
+
+    /** Null until it has begun. Written by the main thread. */
+    private volatile @Nullable AccessLog accessLog;
 
     /**
      * Starts a node, except for its sites. It may wait briefly for a lease. If it throws,
@@ -121,7 +127,7 @@ final class Node implements AutoCloseable {
         this.settings = settings;
         this.data = data;
         configured = data.raft().resolve("configured");
-        wasConfigured = Files.exists(configured);
+        wasConfigured = Files.exists(configured) && !settings.lacksClusterOrigins();
         try (Closers open = new Closers()) {
             // The edge and Raft need each other. So the Raft server is created first and started
             // after the edge.
@@ -139,8 +145,8 @@ final class Node implements AutoCloseable {
 
             events = openEvents(raftConfig, data);
             open.add("event journal", events::close);
-            accessLog = openAccessLog();
-            accessLog.ifPresent(log -> open.add("access log", log::close));
+            openAccessLog(settings.origins());
+            open.add("access log", () -> accessLog().ifPresent(AccessLog::close));
 
             requests = new RingObserver(events.objects(), System::nanoTime);
             EdgeObservers observers =
@@ -148,7 +154,7 @@ final class Node implements AutoCloseable {
                             requests,
                             events.objects(),
                             requests::responseStarted,
-                            accessLog.isPresent() ? accessLog.get() : ResponseListener.NONE);
+                            this::logResponse);
             edge = openEdge(config, data, catalog, observers);
             open.add("edge", this::closeEdge);
             isCold = edge.recovery().objects() == 0;
@@ -191,7 +197,7 @@ final class Node implements AutoCloseable {
                                     eviction,
                                     certificateManager,
                                     events,
-                                    accessLog),
+                                    () -> accessLog().map(AccessLog::dropped).orElse(0L)),
                             RaftSettings.expectsPeers(settings),
                             data.path(),
                             data.history());
@@ -329,15 +335,41 @@ final class Node implements AutoCloseable {
                 () -> new NodeEvents(config, raft, eviction, data.events(), Clock.systemUTC()));
     }
 
-    private Optional<AccessLog> openAccessLog() throws StartException {
-        if (settings.accessLog().isEmpty()) {
-            return Optional.empty();
+    private Optional<AccessLog> accessLog() {
+        return Optional.ofNullable(accessLog);
+    }
+
+    private void openAccessLog(Origins origins) throws StartException {
+        @Nullable AccessLogSettings log = settings.accessLog().orElse(null);
+        if (log != null && !(log.needsSites() && origins.listeners().isEmpty())) {
+            accessLog =
+                    DataDirectory.openPart(
+                            "the access log",
+                            "see --access-log in neurod --help",
+                            () -> AccessLog.open(log, Clock.systemUTC()));
         }
-        return Optional.of(
-                DataDirectory.openPart(
-                        "the access log",
-                        "see --access-log in neurod --help",
-                        () -> AccessLog.open(settings.accessLog().get(), Clock.systemUTC())));
+    }
+
+    /**
+     * Opens the file of the access log again, or for the first time if these are the first sites.
+     */
+    void reopenAccessLog(Origins origins) {
+        if (accessLog != null) {
+            accessLog.reopen();
+            return;
+        }
+        try {
+            openAccessLog(origins);
+        } catch (StartException e) {
+            LOG.warn("{}; the next reload tries again", e.getMessage());
+        }
+    }
+
+    private void logResponse(RequestRecord response) {
+        @Nullable AccessLog log = accessLog;
+        if (log != null) {
+            log.responseEnded(response);
+        }
     }
 
     private void startRaft(ClusterListener listener, CacheListener cache) throws StartException {
@@ -371,6 +403,7 @@ final class Node implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("the next start may need a leader: {}", DataDirectory.reason(e));
         }
+        metrics.health().opened();
         operators.ready(this::obstacle);
         warmFromPeers();
     }

@@ -6,7 +6,6 @@ import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.tls.ServerCertificates;
-import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Acme;
@@ -32,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Once an operator has applied an origins.yaml to the cluster, it replaces the files of this
  * node. A node without the cluster's configuration serves no sites, because its own origins.yaml
- * may lack a rule such as {@code deny}. A change that cannot be used changes nothing.
+ * may lack a rule such as {@code deny}. A change that cannot be used changes nothing, and no
+ * version of the cluster keeps a node from starting.
  */
 final class Reloader {
     private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
@@ -43,6 +43,8 @@ final class Reloader {
 
     /** A failed reload is repeated after this many polls: it may only lack a file or disk space. */
     private static final int RETRY_POLLS = 15;
+
+    private static final Duration LISTEN_RETRY = Duration.ofSeconds(10);
 
     private final Settings settings;
     private final FileWatch watch;
@@ -71,6 +73,10 @@ final class Reloader {
     /** Why the last reload or change has failed; empty if it has not. */
     private List<String> errors = List.of();
 
+    /** Why the cluster's listeners could not be bound at the last attempt; else empty. */
+    private String listenError = "";
+
+    private long nextListenNanos = System.nanoTime();
     private int pollsSinceError;
     private long polledNanos = System.nanoTime();
 
@@ -162,9 +168,10 @@ final class Reloader {
                         settings.clusterOrigins());
             }
             storeAndReplace(next, loader.load(next), settings.readSecurity());
-            node.clusterConfig.report(
-                    shared.number(),
-                    needsRestart(next) ? "restart it to change its listeners" : "");
+            // A node that is not open reports once it has tried to bind its listeners.
+            if (isOpen()) {
+                report(needsRestart(next) ? "restart it to change its listeners" : "");
+            }
             LOG.info("using version {} of the cluster's origins.yaml", shared.number());
             return;
         } catch (ConfigException | IOException e) {
@@ -175,7 +182,7 @@ final class Reloader {
             LOG.error("cannot use the cluster's origins.yaml, keeping the old one", e);
         }
         failed(List.of(problem));
-        node.clusterConfig.report(shared.number(), problem);
+        report(problem);
     }
 
     /**
@@ -343,8 +350,7 @@ final class Reloader {
             try {
                 listen(next, nextCertificates);
             } catch (StartException e) {
-                throw new IOException(
-                        e.getMessage() + "; " + e.hint() + "; then run neuroctl config reload", e);
+                throw new IOException(retried(e), e);
             }
         }
         Routes routes = next.routes();
@@ -353,6 +359,7 @@ final class Reloader {
         origins = next;
         certificates = nextCertificates;
         errors = List.of();
+        nextListenNanos = System.nanoTime();
         if (isOpen()) {
             node.certificateManager.configure(next.acme(), security.requireSecret());
         }
@@ -360,7 +367,7 @@ final class Reloader {
         node.publish(next, certificates.own());
         node.raft.replaceSecurity(security);
         node.tokens.useSecret(security.requireSecret());
-        node.accessLog.ifPresent(AccessLog::reopen);
+        node.reopenAccessLog(next);
         node.metrics.health().reloaded(needsRestart(next));
         String changed = routes.all().size() + " routes, certificate and secret";
         node.events.bus().publish(new EventBody.Reload(true, changed, ""));
@@ -392,11 +399,14 @@ final class Reloader {
      * Starts to serve the sites and makes {@code /health} return 200, once this or an earlier
      * process has the cluster's configuration.
      *
-     * @throws StartException if a listener cannot be bound
+     * @throws StartException if a listener in this node's own file cannot be bound. Those of the
+     *     cluster are retried: only a running node can receive a corrected version
      */
     void openIfConfigured() throws StartException {
         boolean isCurrent = hasFollowed && activeVersion == shared.number();
-        if (isOpen() || !(isCurrent || node.wasConfigured)) {
+        if (isOpen()
+                || !(isCurrent || node.wasConfigured)
+                || System.nanoTime() - nextListenNanos < 0) {
             return;
         }
         try {
@@ -404,9 +414,50 @@ final class Reloader {
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
-        listen(origins, certificates);
+
+        try {
+            listen(origins, certificates);
+        } catch (StartException e) {
+            if (!Files.exists(settings.clusterOrigins())) {
+                throw e;
+            }
+            listenFailed(retried(e));
+        }
+        // Also without listeners: a leader orders the certificates of all nodes.
         node.certificateManager.configure(origins.acme(), node.raft.security().requireSecret());
+        if (!isOpen()) {
+            return;
+        }
+        if (errors.isEmpty()) {
+            if (!listenError.isEmpty()) {
+                node.metrics.health().reloaded(false);
+            }
+            report("");
+        }
         node.markReady();
+    }
+
+    private static String retried(StartException e) {
+        return e.getMessage() + "; " + e.hint() + "; the node keeps trying";
+    }
+
+    private void listenFailed(String error) {
+        if (!error.equals(listenError)) {
+            LOG.warn("serving no sites: {}", error);
+        }
+        listenError = error;
+        nextListenNanos = System.nanoTime() + LISTEN_RETRY.toNanos();
+        node.operators.ready(() -> "a port of the sites cannot be opened");
+        node.metrics.health().reloadFailed(error);
+        if (errors.isEmpty()) {
+            report(error);
+        }
+    }
+
+    private void report(String problem) {
+        if (shared.number() > 0) {
+            node.clusterConfig.report(shared.number(), problem);
+        }
     }
 
     /** Binds the listeners of the sites. Once a node has some, only a restart changes them. */

@@ -188,6 +188,10 @@ final class DaemonIT {
             return node.edge.routes().list().size();
         }
 
+        int health() {
+            return assertDoesNotThrow(() -> get(node.edge.address().getPort(), "/health"));
+        }
+
         boolean servesSites() {
             return !node.edge.routes().equals(Routes.PENDING);
         }
@@ -268,9 +272,15 @@ final class DaemonIT {
             Await.until(() -> logged("address already in use"), log.list::toString);
             assertEquals(1, running.routes());
 
-            apply(running.node, site.formatted(FreePorts.next()));
+            int port = FreePorts.next();
+            apply(running.node, site.formatted(port));
             running.awaitReport(2, "");
             assertTrue(logged("sites are served on"));
+            get(port, "/first");
+            Path accessLog = directory.resolve("data/access.log");
+            Await.until(
+                    () -> assertDoesNotThrow(() -> read(accessLog)).contains("/first"),
+                    () -> "the access log begins with the first site");
 
             apply(running.node, site.formatted(1));
             running.awaitReport(3, "restart it to change its listeners");
@@ -283,6 +293,76 @@ final class DaemonIT {
                                     .toString()
                                     .contains("Restart this node"),
                     log.list::toString);
+        }
+    }
+
+    private static int get(int port, String path) throws Exception {
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            URI uri = URI.create("http://127.0.0.1:" + port + path);
+            var request = HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1).build();
+            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        }
+    }
+
+    @Test
+    void aTakenPortOfTheClusterKeepsNoNodeFromStarting() throws Exception {
+        ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        String site =
+                "{ sites: { localhost: 'http://a' }, listen: [{ http: '127.0.0.1:%d' }] }"
+                        .formatted(taken.getLocalPort());
+        try {
+            try (Running first = startWithClusterConfig(site)) {
+                assertTrue(first.awaitReloadError().contains("address already in use"));
+            }
+            try (Running again = start()) {
+                assertTrue(again.awaitReloadError().contains("address already in use"));
+                assertEquals(503, again.health());
+                Await.until(
+                        () ->
+                                again.node
+                                        .metrics
+                                        .health()
+                                        .problems()
+                                        .toString()
+                                        .contains("serves no sites"),
+                        log.list::toString);
+
+                taken.close();
+                again.daemon.requestReload();
+
+                Await.until(() -> again.health() == 200, log.list::toString);
+                again.awaitReport(1, "");
+                assertEquals("", again.node.metrics.health().reload().error());
+            }
+        } finally {
+            taken.close();
+        }
+    }
+
+    @Test
+    void aMissingFileOfTheClusterKeepsNoNodeFromStarting() throws Exception {
+        Path authority = directory.resolve("data/tls/ca.pem");
+        Path clients = directory.resolve("clients.pem");
+        String site =
+                ("{ sites: [{ hosts: localhost, origin: 'http://a', client-ca: '%s' }],"
+                                + " listen: [{ https: '127.0.0.1:%d' }] }")
+                        .formatted(clients, FreePorts.next());
+        try (Running running = start()) {
+            Files.copy(authority, clients);
+            apply(running.node, site);
+            running.awaitReport(1, "");
+        }
+        Files.delete(clients);
+
+        try (Running running = start()) {
+            assertTrue(running.awaitReloadError().contains("clients.pem"));
+            assertFalse(running.servesSites(), "neither those of its own file");
+            assertEquals(503, running.health());
+
+            apply(running.node, TWO_ROUTES);
+
+            Await.until(() -> running.health() == 200, log.list::toString);
+            assertEquals(2, running.routes());
         }
     }
 

@@ -41,6 +41,7 @@ class NodeIT {
     private static final List<String> PARTS =
             List.of(
                     "event journal",
+                    "access log",
                     "edge",
                     "raft",
                     "cluster version",
@@ -138,11 +139,11 @@ class NodeIT {
         UNREADABLE_CERTIFICATE(0, "cannot load the certificate: "),
         DAMAGED_EVENT_JOURNAL(0, "cannot open the event journal: "),
         UNUSABLE_ACCESS_LOG(1, "cannot open the access log: "),
-        DAMAGED_SLAB(1, "cannot open the slab: "),
-        DAMAGED_RAFT_DATA(2, "cannot open the Raft data: "),
-        RAFT_PORT_IN_USE(2, "cannot listen on 127.0.0.1:"),
+        DAMAGED_SLAB(2, "cannot open the slab: "),
+        DAMAGED_RAFT_DATA(3, "cannot open the Raft data: "),
+        RAFT_PORT_IN_USE(3, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(9, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(10, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Where the access log is written, and how.
  *
  * @param file the current file; null for standard output
+ * @param needsSites whether it begins only when the node has sites
  */
-public record AccessLogSettings(@Nullable Path file, Format format) {
+public record AccessLogSettings(@Nullable Path file, Format format, boolean needsSites) {
     /** The format of a line. */
     public enum Format {
         /** One JSON object. */

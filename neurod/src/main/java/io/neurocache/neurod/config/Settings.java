@@ -13,6 +13,7 @@ import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.auth.TlsFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -134,6 +135,11 @@ public record Settings(
      */
     public Path clusterOrigins() {
         return clusterOrigins(dataDirectory);
+    }
+
+    /** Returns whether that copy had errors, such as a missing certificate, and is not used. */
+    public boolean lacksClusterOrigins() {
+        return origins.file().isEmpty() && Files.exists(clusterOrigins());
     }
 
     static Path clusterOrigins(Path dataDirectory) {

@@ -55,13 +55,18 @@ final class SettingsReader {
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = Settings.clusterOrigins(dataDirectory);
         Path originsFile = value(options.cache.origins, Values::path);
-        Path activeOrigins = Files.exists(clusterOrigins) ? clusterOrigins : originsFile;
-        int before = configErrors.count();
-        Origins origins =
+        boolean isShared = Files.exists(clusterOrigins);
+        Path activeOrigins = isShared ? clusterOrigins : originsFile;
+        // Only a running node can receive a corrected version of the cluster's file.
+        ConfigErrors originsErrors =
+                isShared && !options.isCheck() ? new ConfigErrors() : configErrors;
+        int before = originsErrors.count();
+        Origins parsed =
                 activeOrigins == null
                         ? Origins.NONE
-                        : OriginsFile.read(activeOrigins, configErrors);
-        boolean hasOrigins = configErrors.count() == before;
+                        : OriginsFile.read(activeOrigins, originsErrors);
+        boolean hasOrigins = originsErrors.count() == before;
+        Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
         long slabBytes =
                 value(options.cache.slabSize, SettingsReader::slabBytes, DEFAULT_SLAB_BYTES);
         Eviction eviction = choice(options.cache.eviction, Eviction.PPO);
@@ -94,7 +99,7 @@ final class SettingsReader {
                                 Values.duration(Duration.ZERO, MAX_DRAIN_DELAY),
                                 listen.isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY),
                         log(),
-                        accessLog(dataDirectory, origins),
+                        accessLog(dataDirectory),
                         snapshots(dataDirectory),
                         readAt,
                         join,
@@ -325,21 +330,19 @@ final class SettingsReader {
                 : Optional.of(value(option, Values::path, dataDirectory.resolve("snapshots")));
     }
 
-    private Optional<AccessLogSettings> accessLog(Path dataDirectory, Origins origins) {
+    private Optional<AccessLogSettings> accessLog(Path dataDirectory) {
         var format = choice(options.log.accessLogFormat, AccessLogSettings.Format.JSON);
         String target = options.log.accessLog.text();
         if (target == null) {
-            return origins.listeners().isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(
-                            new AccessLogSettings(dataDirectory.resolve("access.log"), format));
+            return Optional.of(
+                    new AccessLogSettings(dataDirectory.resolve("access.log"), format, true));
         }
         return switch (target) {
             case "off" -> Optional.empty();
-            case "-" -> Optional.of(new AccessLogSettings(null, format));
+            case "-" -> Optional.of(new AccessLogSettings(null, format, false));
             default ->
                     Optional.ofNullable(value(options.log.accessLog, Values::path))
-                            .map(file -> new AccessLogSettings(file, format));
+                            .map(file -> new AccessLogSettings(file, format, false));
         };
     }
 

@@ -5,6 +5,7 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.health.Finding.Kind;
+import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.neurod.health.ProblemTracker.Change;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ public final class HealthMonitor {
     private final NodeCheck node;
     private volatile Reload reload;
     private volatile boolean needsRestart;
+    private volatile boolean isOpen;
     private volatile String backupError = "";
 
     /**
@@ -69,6 +71,15 @@ public final class HealthMonitor {
         String error = reload.error();
         if (error.isEmpty()) {
             ended.add(Finding.id(Kind.RELOAD_FAILED, ""));
+        } else if (!isOpen) {
+            findings.add(
+                    new Finding(
+                            Kind.RELOAD_FAILED,
+                            Severity.ERROR,
+                            "",
+                            0,
+                            "A node serves no sites: " + error + ".",
+                            "neuroctl logs shows which one."));
         } else {
             findings.add(
                     Kind.RELOAD_FAILED.of(
@@ -117,6 +128,11 @@ public final class HealthMonitor {
     public void reloaded(boolean hasOtherListeners) {
         needsRestart = hasOtherListeners;
         reload = new Reload("", System.currentTimeMillis());
+    }
+
+    /** The node has begun to serve its sites. Until then a failed reload is an error. */
+    public void opened() {
+        isOpen = true;
     }
 
     /** The daily snapshot was saved, unless the error is not empty. */

@@ -3,7 +3,6 @@ package io.neurocache.neurod.health;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.tls.ServerCertificate;
-import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.health.Finding.Kind;
 import io.neurocache.neurod.health.Problem.Severity;
 import io.neurocache.raft.auth.ClusterTls;
@@ -20,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +42,7 @@ public final class NodeCheck {
     private final Edge edge;
     private final Supplier<PortSecurity> security;
     private final Path data;
-    private final Optional<AccessLog> accessLog;
+    private final LongSupplier droppedLogLines;
 
     /** The last findings about disk and certificates, which are repeated between checks. */
     private final List<Finding> slow = new ArrayList<>();
@@ -58,11 +57,11 @@ public final class NodeCheck {
      * @param data the data directory
      */
     public NodeCheck(
-            Edge edge, Supplier<PortSecurity> security, Path data, Optional<AccessLog> accessLog) {
+            Edge edge, Supplier<PortSecurity> security, Path data, LongSupplier droppedLogLines) {
         this.edge = edge;
         this.security = security;
         this.data = data;
-        this.accessLog = accessLog;
+        this.droppedLogLines = droppedLogLines;
     }
 
     void run(List<Finding> findings) {
@@ -73,7 +72,7 @@ public final class NodeCheck {
                     .forEach((name, each) -> certificate(slow, name, each, Instant.now()));
         }
         findings.addAll(slow);
-        accessLog.ifPresent(log -> accessLog(findings, log.dropped()));
+        accessLog(findings, droppedLogLines.getAsLong());
     }
 
     private void disk(List<Finding> found) {

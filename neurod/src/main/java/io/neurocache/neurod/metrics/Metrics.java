@@ -428,7 +428,7 @@ final class Metrics {
         process.counter(
                 "access_log_dropped",
                 "Lines of the access log dropped because the disk was too slow.",
-                s -> s.parts.accessLog().map(log -> log.dropped()).orElse(0L));
+                s -> s.parts.droppedLogLines().getAsLong());
     }
 
     /** What is too large or too slow for the events that carry /metrics.json every second. */

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.coherence.Cluster;
-import io.neurocache.neurod.accesslog.AccessLog;
 import io.neurocache.neurod.acme.CertificateManager;
 import io.neurocache.neurod.events.NodeEvents;
 import io.neurocache.neurod.eviction.EvictionManager;
@@ -22,7 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the {@link Metrics} as /metrics.json and /metrics, and keeps their history. */
@@ -43,7 +42,7 @@ public final class NodeMetrics implements AutoCloseable {
             EvictionManager eviction,
             CertificateManager certificates,
             NodeEvents events,
-            Optional<AccessLog> accessLog) {}
+            LongSupplier droppedLogLines) {}
 
     /**
      * Creates the collector. The node's uptime starts here.
@@ -55,7 +54,8 @@ public final class NodeMetrics implements AutoCloseable {
     public NodeMetrics(Parts parts, boolean expectsPeers, Path data, Path historyFile) {
         this.parts = parts;
         ClusterCheck members = new ClusterCheck(parts.cluster, expectsPeers);
-        NodeCheck node = new NodeCheck(parts.edge, parts.raft::security, data, parts.accessLog);
+        NodeCheck node =
+                new NodeCheck(parts.edge, parts.raft::security, data, parts.droppedLogLines);
         this.health = new HealthMonitor(parts.edge, parts.raft, parts.events, members, node);
         this.history =
                 new MetricsHistory(

@@ -37,7 +37,7 @@ class AccessLogTest {
     }
 
     private AccessLog open(Format format) throws IOException {
-        return AccessLog.open(new AccessLogSettings(file(), format), CLOCK);
+        return AccessLog.open(new AccessLogSettings(file(), format, false), CLOCK);
     }
 
     @Test
@@ -105,7 +105,7 @@ class AccessLogTest {
     @Test
     void dropsLinesIfTheDiskIsTooSlow() throws IOException {
         String longAgent = "x".repeat(4096);
-        AccessLog log = new AccessLog(new AccessLogSettings(file(), Format.JSON), CLOCK);
+        AccessLog log = new AccessLog(new AccessLogSettings(file(), Format.JSON, false), CLOCK);
         for (int i = 0; i < 1100; i++) {
             log.responseEnded(EndedResponse.to("/", "User-Agent", longAgent));
         }
