@@ -185,6 +185,8 @@ public final class ActiveFills {
         Joined joined =
                 joinOrCreate(
                         key,
+                        // A visitor waits for one prefetch at most.
+                        request.attempts() > 0 && !request.toFetch().isPrefetch(),
                         () ->
                                 isStoredMeanwhile(request)
                                         ? null
@@ -260,7 +262,7 @@ public final class ActiveFills {
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)
-                        : joinOrCreate(key, newFill);
+                        : joinOrCreate(key, false, newFill);
         Fill fill = Objects.requireNonNull(joined.fill(), "a refresh always has a fill");
         fill.whenClosed(() -> whenClosed.accept(joined.isNew() ? fill.outcome() : Outcome.HIT));
         if (joined.isNew()) {
@@ -285,11 +287,13 @@ public final class ActiveFills {
     /**
      * Finds the running fill for a key, or adds one if none is running or it is superseded.
      *
+     * @param needsVisitor whether a prefetch is replaced like a superseded fill
      * @param newFill returns null if none is needed
      */
-    private Joined joinOrCreate(String key, Supplier<@Nullable Fill> newFill) {
+    private Joined joinOrCreate(
+            String key, boolean needsVisitor, Supplier<@Nullable Fill> newFill) {
         @Nullable Fill found = joinable.get(key);
-        if (found != null && !found.isSuperseded()) {
+        if (found != null && found.isJoinable(needsVisitor)) {
             return new Joined(found, false);
         }
         @Nullable Fill[] replaced = {null};
@@ -298,7 +302,7 @@ public final class ActiveFills {
                 joinable.compute(
                         key,
                         (_, other) -> {
-                            if (other != null && !other.isSuperseded()) {
+                            if (other != null && other.isJoinable(needsVisitor)) {
                                 return other;
                             }
                             replaced[0] = other;

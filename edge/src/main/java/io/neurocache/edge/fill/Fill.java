@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *                error response, stale-if-error applies   CLOSED: each gets its stale response
  *                bad request, failure, deadline           CLOSED: stale response or an error
  *                the origin is slow                       continues, for its initiator only
- * a visitor has waited 1 s for a prefetch  continues, for its initiator only
+ *                a visitor has waited 1 s for a prefetch  visitors retry; continues for peers only
  *                superseded by a purge, no request waits  CLOSED
  * STREAMING      body complete                            CLOSED: published, readers finish
  *                upstream failure                         CLOSED: not stored, responses aborted
@@ -203,11 +203,13 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Returns whether the object was purged or replaced by a PUT since this fill started. New
-     * requests then need a fill of their own. Safe from any thread.
+     * Returns whether a new request may join. It may not once the object was purged or replaced by
+     * a PUT. Safe from any thread.
+     *
+     * @param needsVisitor whether a prefetch does not qualify
      */
-    boolean isSuperseded() {
-        return !purgeGuard.isCurrent();
+    boolean isJoinable(boolean needsVisitor) {
+        return purgeGuard.isCurrent() && !(needsVisitor && request.isPrefetch());
     }
 
     /** Sends the request. Called once, before anything else on the fill's event loop. */
@@ -336,7 +338,13 @@ final class Fill implements OriginListener {
     private void endPatience() {
         if (state == State.AWAITING_HEAD) {
             detach();
-            waiting.takeJoined().forEach(WaitingRequest::retry);
+            for (WaitingRequest joined : waiting.takeJoined()) {
+                if (joined.toFetch().isPrefetch()) {
+                    waiting.join(joined);
+                } else {
+                    joined.retry();
+                }
+            }
         }
     }
 
@@ -405,8 +413,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Another fill has taken its place after a purge. It continues for those that already use it.
-     * Safe from any thread.
+     * Another fill has taken its place. It continues for those that already use it. Safe from any
+     * thread.
      */
     void superseded() {
         loop.execute(() -> {

@@ -116,6 +116,53 @@ class OutageTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {700, 3_000})
+    void visitorsShareOneRequestAfterThePrefetchesOfPeers(int millis) throws Exception {
+        FakeOrigin.Script slow =
+                FakeOrigin.each((request, with) -> {
+                    with.pause(Duration.ofMillis(millis));
+                    String status =
+                            request.field("Sec-Purpose") == null ? "200 OK" : "403 Forbidden";
+                    with.send(
+                            FakeOrigin.lines(
+                                    "HTTP/1.1 " + status,
+                                    "Cache-Control: max-age=60",
+                                    "Content-Length: 0",
+                                    "",
+                                    ""));
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(slow);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            long route = rig.edge().routes().all().getFirst().route().identity();
+            String[] peer = rig.expectPeer(route).split(": ", 2);
+            List<Call> calls = new ArrayList<>();
+            for (int i = 0; i < 24; i++) {
+                calls.add(
+                        i < 4
+                                ? rig.begin(
+                                        "GET",
+                                        "/a",
+                                        "",
+                                        peer[0],
+                                        peer[1],
+                                        "Sec-Purpose",
+                                        "prefetch")
+                                : rig.begin("/a"));
+                rig.settle();
+            }
+            for (Call visitor : calls.subList(4, 24)) {
+                assertEquals(200, visitor.get().statusCode());
+            }
+            rig.passUntil(() -> calls.stream().allMatch(Call::isDone), () -> "peers still wait");
+            assertEquals(
+                    1,
+                    origin.requests().stream()
+                            .filter(each -> each.field("Sec-Purpose") == null)
+                            .count());
+        }
+    }
+
     @Test
     void aPrefetchThatTimesOutStopsTheOthers() throws Exception {
         try (FakeOrigin origin =
