@@ -81,9 +81,16 @@ final class EdgeHandler implements ExchangeHandler {
     @Override
     public RequestHead received(RequestHead request) {
         RequestHead known = cache.upstreams().received(request);
-        return accessControl.hasToken(known) && isForContent(known)
-                ? known.withFields(known.fields().toBuilder().remove("Authorization").build())
-                : known;
+        return hasToken(known) && isForContent(known) ? withoutToken(known) : known;
+    }
+
+    /** Returns whether a request has a token that this node accepts. */
+    boolean hasToken(RequestHead request) {
+        return accessControl.hasToken(request);
+    }
+
+    static RequestHead withoutToken(RequestHead request) {
+        return request.withFields(request.fields().toBuilder().remove("Authorization").build());
     }
 
     private boolean isForContent(RequestHead request) {
@@ -95,9 +102,14 @@ final class EdgeHandler implements ExchangeHandler {
                 && (!isReserved(path) || isOwnPageOfHost(request, path));
     }
 
-    /** A host that a rule names keeps the reserved paths that the cache does not need. */
+    /**
+     * A host that a rule names keeps the reserved paths that the cache does not need. Requests of
+     * operators to the admin API may have secrets in their bodies, so they stay with the node.
+     */
     private boolean isOwnPageOfHost(RequestHead request, String path) {
-        return !PURGE_API.matcher(path).matches() && routes.get().names(request.authority());
+        return !PURGE_API.matcher(path).matches()
+                && routes.get().names(request.authority())
+                && !(path.startsWith("admin/") && hasToken(request));
     }
 
     @Override

@@ -51,12 +51,24 @@ final class SiteHandler implements ExchangeHandler {
         this.clock = clock;
     }
 
-    /** Removes the field of peers, which only use the node's own listener. */
+    /**
+     * Removes the field of peers, which only use the node's own listener, and a token of this node
+     * from requests that may reach an origin.
+     */
     @Override
     public RequestHead received(RequestHead request) {
-        return request.fields().contains(PeerRequestInfo.NAME)
-                ? PeerRequestInfo.removeFrom(request)
-                : request;
+        RequestHead known =
+                request.fields().contains(PeerRequestInfo.NAME)
+                        ? PeerRequestInfo.removeFrom(request)
+                        : request;
+        return hasUnusedToken(known)
+                        && !EdgeHandler.isReserved(UrlPath.of(known.target()).literal())
+                ? EdgeHandler.withoutToken(known)
+                : known;
+    }
+
+    private boolean hasUnusedToken(RequestHead request) {
+        return pages.hasToken(request) && !PurgeMethod.matches(request);
     }
 
     @Override
@@ -70,6 +82,10 @@ final class SiteHandler implements ExchangeHandler {
         Site site = routes.get().sites().find(request.authority());
         if (site == null) {
             respond(exchange, 421, Fields.EMPTY, "No site is configured for this host.\n");
+        } else if (hasUnusedToken(request)) {
+            // An operator has left out the port, and the body may have secrets.
+            String text = "This port serves sites: use that of --edge-listen, 8080 by default.\n";
+            respond(exchange, 421, Fields.EMPTY, text);
         } else if (request.target().startsWith(CHALLENGES)) {
             handleChallenge(exchange, site);
         } else if (mustRedirect(exchange, site)) {

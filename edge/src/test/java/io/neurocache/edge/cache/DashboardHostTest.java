@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.config.Conditions;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +52,18 @@ class DashboardHostTest {
             }
             rig.ask("GET", "localhost", "/b", "Authorization: Bearer other");
             assertEquals("Bearer other", origin.requests().getLast().field("Authorization"));
+        }
+    }
+
+    @Test
+    void noOriginGetsARequestOfAnOperatorUnderTheHostOfItsRule() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+            rig.edge().activate(new Routes(List.of(rule.when(Conditions.ofHost("a.example")))));
+            rig.ask("PUT", "a.example", "/admin/config", "Authorization: Bearer " + EdgeRig.TOKEN);
+            assertEquals(List.of(), origin.requests());
+            assertTrue(rig.ask("GET", "a.example", "/admin/config").contains(PAGE));
         }
     }
 

@@ -256,6 +256,18 @@ class SiteListenersIT {
     }
 
     @Test
+    void noOriginGetsATokenOfTheNodeOrARequestOfAnOperator() throws Exception {
+        String token = "Authorization: Bearer " + EdgeRig.TOKEN;
+        assertEquals(421, status(https("GET", "/admin/session", token)));
+        assertEquals(421, status(https("POST", "/admin/raft", token)));
+        assertEquals(List.of(), origin.requests());
+        assertEquals("shop", body(https("GET", "/a", token)));
+        assertNull(origin.requests().getLast().field("Authorization"));
+        https("GET", "/admin/session", "Authorization: Bearer other");
+        assertEquals("Bearer other", origin.requests().getLast().field("Authorization"));
+    }
+
+    @Test
     void theClaimsOfOthersAreIgnored() throws Exception {
         String[] lies = {"X-Forwarded-Proto: https", "X-Forwarded-For: 192.0.2.1"};
         assertEquals(308, status(http("GET", HOST, "/", lies)));

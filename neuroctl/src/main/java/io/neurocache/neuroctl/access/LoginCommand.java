@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = "The token comes from --token-file, NEURO_TOKEN, stdin or a prompt.\n",
         footer = {
             "neuroctl login https://a.example.com:8080,https://b.example.com:8080",
-            "neuroctl login https://cache.example.com --ca ca.pem < token"
+            "neuroctl login https://cache.example.com:8080 --ca ca.pem < token"
         })
 @Action.Offline
 public final class LoginCommand implements Action {
