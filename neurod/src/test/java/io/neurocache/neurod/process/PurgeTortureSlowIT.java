@@ -80,7 +80,9 @@ class PurgeTortureSlowIT {
 
     private String routes(VersionedOrigin origin) throws IOException {
         String route =
-                "origins:\n  - { pattern: \"g*/**\", origin: \"" + origin.address() + "\" }\n";
+                "trusted-proxies: [0.0.0.0/0]\norigins:\n  - { pattern: \"g*/**\", origin: \""
+                        + origin.address()
+                        + "\" }\n";
         return Files.writeString(folder.resolve("origins.yaml"), route).toString();
     }
 

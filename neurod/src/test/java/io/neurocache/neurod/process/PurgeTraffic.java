@@ -223,9 +223,10 @@ final class PurgeTraffic {
         return requestAt(edge, "/purge").POST(BodyPublishers.ofString(json));
     }
 
-    /** Creates a request with the token that a remote client needs. */
+    /** Creates a request with a token, as a proxy that has ended TLS passes it on. */
     private HttpRequest.Builder requestAt(int edge, String path) {
         return HttpRequest.newBuilder(edges.get(edge).uri(path))
+                .header("X-Forwarded-Proto", "https")
                 .header("Authorization", "Bearer " + tokens.get(edge));
     }
 
