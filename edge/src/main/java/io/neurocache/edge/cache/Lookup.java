@@ -95,6 +95,8 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     /** The number of fills and pauses that the request has waited for. */
     private int attempts;
 
+    private boolean hasWaitedForPrefetch;
+
     private @Nullable StaleResponse stale;
 
     /** What selects the response of its fill, which may not be in the slab yet. */
@@ -127,7 +129,9 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     }
 
     private Lookup next(int nextAttempts) {
-        return new Lookup(cache, exchange, request, nextAttempts);
+        Lookup next = new Lookup(cache, exchange, request, nextAttempts);
+        next.hasWaitedForPrefetch = hasWaitedForPrefetch;
+        return next;
     }
 
     // ---- A response is stored.
@@ -549,7 +553,17 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     @Override
     public int attempts() {
-        return attempts;
+        return hasWaitedForPrefetch ? attempts - 1 : attempts;
+    }
+
+    @Override
+    public void waitsForPrefetch() {
+        hasWaitedForPrefetch = true;
+    }
+
+    @Override
+    public boolean hasWaitedForPrefetch() {
+        return hasWaitedForPrefetch;
     }
 
     @Override

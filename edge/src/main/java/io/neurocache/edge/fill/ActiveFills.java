@@ -186,7 +186,7 @@ public final class ActiveFills {
                 joinOrCreate(
                         key,
                         // A visitor waits for one prefetch at most.
-                        request.attempts() > 0 && !request.toFetch().isPrefetch(),
+                        request.hasWaitedForPrefetch(),
                         () ->
                                 isStoredMeanwhile(request)
                                         ? null

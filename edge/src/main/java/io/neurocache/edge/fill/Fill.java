@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
  *                error response, stale-if-error applies   CLOSED: each gets its stale response
  *                bad request, failure, deadline           CLOSED: stale response or an error
  *                the origin is slow                       continues, for its initiator only
- *                a visitor has waited 1 s for a prefetch  visitors retry; continues for peers only
  *                superseded by a purge, no request waits  CLOSED
  * STREAMING      body complete                            CLOSED: published, readers finish
  *                upstream failure                         CLOSED: not stored, responses aborted
@@ -68,6 +67,9 @@ import org.jspecify.annotations.Nullable;
  * otherwise it retries. The same purge keeps a complete response from being published ({@link
  * PurgeGuard}).
  *
+ * <p>Visitors do not join a prefetch. They retry when it has ended, or after a second, and from
+ * then on it continues only for peers.
+ *
  * <p>The fill owns the upstream call, its account in {@link ActiveFills}, a reference to the stored
  * response being validated, the space for the new one, and the waiting requests. {@link #close} is
  * the only way to end it and releases all of them.
@@ -82,7 +84,7 @@ final class Fill implements OriginListener {
     /** How long a body may take before other requests no longer wait for it. */
     private static final Duration MAX_BODY_TIME = Duration.ofHours(1);
 
-    /** How long visitors wait for the head of a prefetch, which an origin may delay as a bot's. */
+    /** How long visitors wait for a prefetch, which an origin may delay as a bot's. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final ActiveFills fills;
@@ -319,14 +321,11 @@ final class Fill implements OriginListener {
         isWanted = true;
         if (waitingRequest.isGone()) {
             waitingRequest.cancel();
+        } else if (isPrefetchFor(waitingRequest)) {
+            // A visitor gets only a complete prefetch: its body may be as slow as its head.
+            defer(waitingRequest);
         } else if (state == State.AWAITING_HEAD && !isDetached) {
             waiting.join(waitingRequest);
-            if (patience == null
-                    && request.isPrefetch()
-                    && !waitingRequest.toFetch().isPrefetch()) {
-                patience =
-                        loop.schedule(this::endPatience, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-            }
         } else if (state == State.STREAMING && current != null) {
             delivery.share(waitingRequest, current, source());
         } else {
@@ -334,18 +333,14 @@ final class Fill implements OriginListener {
         }
     }
 
+    private boolean isPrefetchFor(WaitingRequest visitor) {
+        return request.isPrefetch() && !visitor.toFetch().isPrefetch();
+    }
+
     /** Lets the visitors who wait for a prefetch send their own request. */
     private void endPatience() {
-        if (state == State.AWAITING_HEAD) {
-            detach();
-            for (WaitingRequest joined : waiting.takeJoined()) {
-                if (joined.toFetch().isPrefetch()) {
-                    waiting.join(joined);
-                } else {
-                    joined.retry();
-                }
-            }
-        }
+        detach();
+        continueForReaders();
     }
 
     /** Adds a request that retries after the fill. Safe from any thread. */
@@ -356,6 +351,13 @@ final class Fill implements OriginListener {
             waitingRequest.cancel();
         } else if (waiting.isDeferring()) {
             waiting.defer(waitingRequest);
+            if (isPrefetchFor(waitingRequest)) {
+                waitingRequest.waitsForPrefetch();
+                if (patience == null) {
+                    long nanos = PATIENCE.toNanos();
+                    patience = loop.schedule(this::endPatience, nanos, TimeUnit.NANOSECONDS);
+                }
+            }
         } else {
             waitingRequest.retry();
         }
@@ -551,7 +553,7 @@ final class Fill implements OriginListener {
         isDelivering = true;
         delivery.stream(stored, source());
         isDelivering = false;
-        if (!stored.isShort()) {
+        if (!stored.isShort() && !request.isPrefetch()) {
             releaseDeferred();
         }
         continueForReaders();
@@ -681,13 +683,7 @@ final class Fill implements OriginListener {
                     // As after an error response: the others do not wait for such a request again.
                     markUncacheable(failure.kind().status());
                 }
-                close(() -> {
-                    if (request.isPrefetch()) {
-                        // It had one attempt, and the origin may treat visitors better.
-                        waiting.takeJoined().forEach(WaitingRequest::retry);
-                    }
-                    delivery.fail(failure);
-                });
+                close(() -> delivery.fail(failure));
             }
             case STREAMING, CLOSED -> close(Fill::deliverNothing);
             case RELAYING ->

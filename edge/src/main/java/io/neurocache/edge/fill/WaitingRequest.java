@@ -33,8 +33,14 @@ public interface WaitingRequest {
     /** Returns the number of the latest fill when the request arrived. */
     long fillsAtArrival();
 
-    /** Returns how many fills the request has already waited for. */
+    /** Returns how many fills the request has already waited for, apart from a prefetch. */
     int attempts();
+
+    /** Records that this visitor waits for a prefetch. */
+    void waitsForPrefetch();
+
+    /** Returns whether it has done so. */
+    boolean hasWaitedForPrefetch();
 
     /** Returns the stored response that it found and still holds; null if there was none. */
     @Nullable StaleResponse stale();

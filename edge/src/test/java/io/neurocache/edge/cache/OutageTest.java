@@ -164,6 +164,42 @@ class OutageTest {
     }
 
     @Test
+    void visitorsLeaveAPrefetchWhoseBodyStallsAndKeepTheirAttempts() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        FakeOrigin.Script script =
+                FakeOrigin.each((_, with) -> {
+                    String head =
+                            FakeOrigin.lines(
+                                    "HTTP/1.1 200 OK",
+                                    "Cache-Control: max-age=60",
+                                    "Content-Length: 2",
+                                    "",
+                                    "o");
+                    switch (requests.incrementAndGet()) {
+                        case 1 -> {
+                            with.send(head);
+                            with.awaitEnd();
+                        }
+                        case 2 -> {
+                            with.pause(Duration.ofMillis(100));
+                            with.reset();
+                        }
+                        default -> with.send(head + "k");
+                    }
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.edge().prefetch(List.of("a"));
+            rig.settle();
+            List<Call> visitors = List.of(rig.begin("/cache/a"), rig.begin("/cache/a"));
+            rig.pass(Duration.ofSeconds(2));
+            assertTrue(visitors.stream().allMatch(Call::isDone));
+            assertEquals(502, visitors.getFirst().get().statusCode());
+            assertEquals("ok", visitors.getLast().get().body());
+        }
+    }
+
+    @Test
     void aPrefetchThatTimesOutStopsTheOthers() throws Exception {
         try (FakeOrigin origin =
                         FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.awaitEnd()));
