@@ -284,7 +284,7 @@ final class Fill implements OriginListener {
                     dismiss();
                 } else {
                     isSlow = true;
-                    releaseDeferred();
+                    stopDeferring();
                     startDeadline(MAX_BODY_TIME);
                 }
             }
@@ -339,8 +339,11 @@ final class Fill implements OriginListener {
 
     /** Lets the visitors who wait for a prefetch send their own request. */
     private void endPatience() {
-        detach();
-        continueForReaders();
+        patience = null;
+        if (waiting.hasDeferred()) {
+            detach();
+            continueForReaders();
+        }
     }
 
     /** Adds a request that retries after the fill. Safe from any thread. */
@@ -553,8 +556,8 @@ final class Fill implements OriginListener {
         isDelivering = true;
         delivery.stream(stored, source());
         isDelivering = false;
-        if (!stored.isShort() && !request.isPrefetch()) {
-            releaseDeferred();
+        if (!stored.isShort()) {
+            stopDeferring();
         }
         continueForReaders();
     }
@@ -703,6 +706,13 @@ final class Fill implements OriginListener {
             fills.remove(fillKey, this);
         }
         releaseDeferred();
+    }
+
+    /** Ends the wait for a long body. For a prefetch, only {@link #PATIENCE} does. */
+    private void stopDeferring() {
+        if (!request.isPrefetch()) {
+            releaseDeferred();
+        }
     }
 
     /** Retries the deferred requests, and from now on any that would be deferred. */

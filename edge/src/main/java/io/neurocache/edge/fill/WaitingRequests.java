@@ -92,6 +92,10 @@ final class WaitingRequests {
         takeJoined().forEach(toJoined);
     }
 
+    boolean hasDeferred() {
+        return !deferred.isEmpty();
+    }
+
     /** Returns whether requests can still be deferred. */
     boolean isDeferring() {
         return isDeferring;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,6 +197,41 @@ class OutageTest {
             assertTrue(visitors.stream().allMatch(Call::isDone));
             assertEquals(502, visitors.getFirst().get().statusCode());
             assertEquals("ok", visitors.getLast().get().body());
+        }
+    }
+
+    @Test
+    void aLongPrefetchOutlastsAVisitorWhoLeavesAndDoesNotBreakCollapsing() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    int pauseMillis = request.field("Sec-Purpose") == null ? 10 : 10_000;
+                    with.send(
+                            FakeOrigin.lines(
+                                    "HTTP/1.1 200 OK",
+                                    "Cache-Control: max-age=600",
+                                    "Content-Length: 20",
+                                    "",
+                                    ""));
+                    for (int i = 0; i < 20; i++) {
+                        with.send("x");
+                        with.pause(Duration.ofMillis(pauseMillis));
+                    }
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.edge().prefetch(List.of("a"));
+            rig.settle();
+            Call leaving = rig.begin("/cache/a");
+            rig.pass(Duration.ofMillis(200));
+            leaving.disconnect();
+            rig.pass(Duration.ofSeconds(85));
+            assertEquals(1, rig.edge().activeFills());
+
+            List<Call> visitors = Stream.generate(() -> rig.begin("/cache/a")).limit(10).toList();
+            for (Call visitor : visitors) {
+                assertEquals(20, visitor.get().body().length());
+            }
+            assertEquals(2, origin.requests().size());
         }
     }
 
