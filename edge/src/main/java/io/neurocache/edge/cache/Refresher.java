@@ -129,10 +129,15 @@ public final class Refresher implements CacheRefresher {
     @Override
     public State state(String key, long variant) {
         CacheRequest request = request(key, variant);
-        return request == null
+        return request == null || isLimited(request)
                 ? State.FORBIDDEN
                 : Objects.requireNonNullElse(
                         cache.read(acquire(request), (_, head) -> state(key, head)), State.ABSENT);
+    }
+
+    /** Returns whether a refresh could take the last request that the origin accepts. */
+    private static boolean isLimited(CacheRequest request) {
+        return request.group().rules().maxRequests() > 0;
     }
 
     private State state(String key, StoredHead head) {

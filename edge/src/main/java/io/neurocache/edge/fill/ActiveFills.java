@@ -262,7 +262,7 @@ public final class ActiveFills {
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)
-                        : joinOrCreate(key, false, newFill);
+                        : joinOrCreate(key, !request.isPrefetch(), newFill);
         Fill fill = Objects.requireNonNull(joined.fill(), "a refresh always has a fill");
         fill.whenClosed(() -> whenClosed.accept(joined.isNew() ? fill.outcome() : Outcome.HIT));
         if (joined.isNew()) {

@@ -580,7 +580,9 @@ final class Fill implements OriginListener {
 
     private void overflow(ByteBuf data, FillResponse current) {
         if (!current.isOverflowing()) {
-            shared.tooLarge().add(request.key(), current.status(), shared.clock().nanoTime());
+            if (!request.isPrefetch()) {
+                shared.tooLarge().add(request.key(), current.status(), shared.clock().nanoTime());
+            }
             shared.counters().notStored.increment();
             shared.history().notStored(request.key(), current.overflowReason());
             detach();

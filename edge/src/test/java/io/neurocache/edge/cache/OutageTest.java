@@ -236,6 +236,36 @@ class OutageTest {
     }
 
     @Test
+    void aValidationInTheBackgroundDoesNotWaitForAPrefetch() throws Exception {
+        AtomicInteger versions = new AtomicInteger();
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    if (request.field("Sec-Purpose") != null) {
+                        with.awaitEnd();
+                        return;
+                    }
+                    with.send(
+                            FakeOrigin.lines(
+                                    "HTTP/1.1 200 OK",
+                                    "Cache-Control: max-age=1, stale-while-revalidate=600",
+                                    "Content-Length: 1",
+                                    "",
+                                    "" + versions.incrementAndGet()));
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            assertEquals("1", rig.get("/cache/a").body());
+            rig.pass(Duration.ofSeconds(2));
+            rig.edge().prefetch(List.of("a"));
+            rig.settle();
+            assertEquals(2, origin.requests().size());
+            assertEquals("1", rig.get("/cache/a").body());
+            rig.settle();
+            assertEquals("2", rig.get("/cache/a").body());
+        }
+    }
+
+    @Test
     void aPrefetchThatTimesOutStopsTheOthers() throws Exception {
         try (FakeOrigin origin =
                         FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.awaitEnd()));

@@ -431,9 +431,15 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals(List.of(), prefetches());
     }
 
-    @Test
-    void routeCanForbidIt() throws IOException {
-        rig.edge().activate(routes(rule().with(RouteKey.PREFETCH, false)));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void routeCanForbidIt(boolean isLimited) throws IOException {
+        rig.edge()
+                .activate(
+                        routes(
+                                isLimited
+                                        ? rule().with(RouteKey.MAX_REQUESTS, 4)
+                                        : rule().with(RouteKey.PREFETCH, false)));
         makePopular("/");
         pass(11);
         assertEquals(List.of(), prefetches());
