@@ -136,8 +136,9 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Returns whether a refresh could take the last request that the origin accepts. */
-    private static boolean isLimited(CacheRequest request) {
-        return request.group().rules().maxRequests() > 0;
+    private boolean isLimited(CacheRequest request) {
+        Route route = request.route();
+        return route != null && route.origins().stream().anyMatch(cache.routes.get()::isLimited);
     }
 
     private State state(String key, StoredHead head) {
@@ -208,7 +209,7 @@ public final class Refresher implements CacheRefresher {
     public void refresh(String key, long variant, Consumer<Result> whenDone) {
         execute(loop -> {
             CacheRequest request = request(key, variant);
-            if (request == null) {
+            if (request == null || isLimited(request)) {
                 whenDone.accept(NOTHING);
             } else {
                 long start = cache.clock.millis();
