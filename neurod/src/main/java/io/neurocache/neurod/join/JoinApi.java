@@ -22,6 +22,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.AuthException;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /admin/invite}, {@code /admin/join} and {@code /admin/leave}, one request at a
@@ -45,6 +47,7 @@ public final class JoinApi {
     private static final int MAX_USES = 63;
     private static final Duration MAX_TTL = Duration.ofDays(7);
     private static final long LEAVE_SECONDS = 60;
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
 
     /** The keys of the nodes themselves are between these two. */
     private static final String OWN_KEYS = "neurocache/";
@@ -263,9 +266,7 @@ public final class JoinApi {
                 settings.join().name() != null,
                 "A node with --join would join again: stop it instead.");
         if (!body.force && !joiner.cluster.isRemoved()) {
-            BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
-            joiner.raft.leave(replies::add);
-            Reply reply = replies.poll(LEAVE_SECONDS, TimeUnit.SECONDS);
+            Reply reply = requestRemoval();
             String reason = reply instanceof Reply.Failed failed ? failed.message() : "no reply";
             rejectIf(
                     !(reply instanceof Reply.Done),
@@ -275,6 +276,22 @@ public final class JoinApi {
         }
         joiner.update(Identity::founding);
         return settings.id();
+    }
+
+    /** Waits for other changes of the members, such as the leader's own. Null after a timeout. */
+    private @Nullable Reply requestRemoval() throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEAVE_SECONDS);
+        while (true) {
+            BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
+            joiner.raft.leave(replies::add);
+            Reply reply = replies.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            boolean isBusy =
+                    reply instanceof Reply.Failed failed && failed.code() == ErrorCode.OVERLOADED;
+            if (!isBusy || end - System.nanoTime() < BUSY_PAUSE.toNanos()) {
+                return reply;
+            }
+            Thread.sleep(BUSY_PAUSE);
+        }
     }
 
     private static void rejectIf(boolean condition, String sentence) throws RequestException {
