@@ -136,9 +136,8 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Returns whether a refresh could take the last request that the origin accepts. */
-    private boolean isLimited(CacheRequest request) {
-        Route route = request.route();
-        return route != null && route.origins().stream().anyMatch(cache.routes.get()::isLimited);
+    private static boolean isLimited(CacheRequest request) {
+        return request.group().rules().maxRequests() > 0;
     }
 
     private State state(String key, StoredHead head) {

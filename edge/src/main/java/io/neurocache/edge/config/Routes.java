@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +41,6 @@ public final class Routes {
     private final HostMap<RuleList> ofSites;
     private final RuleList general;
     private final List<Listed> all;
-
-    /** The hosts and ports of the origins for which a route has max-requests. */
-    private final Set<String> limited;
 
     /** The normalizers of earlier configurations, by {@link KeyRule#host}. */
     private final Map<String, Set<KeyNormalizer>> former;
@@ -103,13 +99,6 @@ public final class Routes {
                 });
         list.forEach(rule -> listed.add(listed(rule.conditions().host(), general, rule)));
         this.all = List.copyOf(listed);
-        this.limited =
-                all.stream()
-                        .map(Listed::route)
-                        .filter(route -> route.get(RouteKey.MAX_REQUESTS) > 0)
-                        .flatMap(route -> route.origins().stream())
-                        .map(OriginAddress::hostAndPort)
-                        .collect(Collectors.toUnmodifiableSet());
         this.former = Map.of();
     }
 
@@ -119,7 +108,6 @@ public final class Routes {
         this.ofSites = routes.ofSites;
         this.general = routes.general;
         this.all = routes.all;
-        this.limited = routes.limited;
         this.former = former;
     }
 
@@ -180,13 +168,6 @@ public final class Routes {
     /** Returns all rules: those of the sites, then the general ones. */
     public List<Listed> all() {
         return all;
-    }
-
-    /**
-     * Returns whether any route has max-requests for an origin, which counts the requests of all.
-     */
-    public boolean isLimited(OriginAddress origin) {
-        return limited.contains(origin.hostAndPort());
     }
 
     /**

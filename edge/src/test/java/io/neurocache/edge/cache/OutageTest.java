@@ -3,8 +3,10 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Limit;
 import io.neurocache.edge.config.Limits;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.Call;
@@ -262,6 +264,34 @@ class OutageTest {
             assertEquals("1", rig.get("/cache/a").body());
             rig.settle();
             assertEquals("2", rig.get("/cache/a").body());
+        }
+    }
+
+    @Test
+    void prefetchesDoNotUseUpTheLimitOfAnotherRoute() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    if (request.field("Sec-Purpose") == null) {
+                        with.send("HTTP/1.1 204 No Content\r\n\r\n");
+                    } else {
+                        with.awaitEnd();
+                    }
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
+            List<OriginAddress> origins = List.of(origin.address());
+            Routes routes =
+                    new Routes(
+                            List.of(
+                                    Rules.of(Glob.of("api/**"), origins)
+                                            .with(RouteKey.MAX_REQUESTS, 1),
+                                    Rules.of(Glob.of("**"), origins)));
+            try (VirtualEdge rig = VirtualEdge.start(folder, routes)) {
+                rig.edge().prefetch(List.of("a", "b"));
+                rig.settle();
+                assertEquals(2, origin.requests().size());
+                assertEquals(204, rig.get("/cache/api/x").statusCode());
+                rig.passUntil(() -> rig.edge().activeFills() == 0, () -> "still running");
+            }
         }
     }
 

@@ -91,8 +91,8 @@ class EdgeWarmerTest implements PredictionListener {
         return Rules.of(Glob.of("**"), List.of(origin.address()));
     }
 
-    private static Routes routes(Rule... rules) {
-        return new Routes(List.of(rules), List.of(AddressRange.parse("127.0.0.1")));
+    private static Routes routes(Rule rule) {
+        return new Routes(List.of(rule), List.of(AddressRange.parse("127.0.0.1")));
     }
 
     /** The validator never changes, as at an origin that relies on purges. */
@@ -434,14 +434,12 @@ class EdgeWarmerTest implements PredictionListener {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void routeCanForbidIt(boolean isLimited) throws IOException {
-        Rule other =
-                Rules.of(Glob.of("api/**"), List.of(origin.address()))
-                        .with(RouteKey.MAX_REQUESTS, 4);
         rig.edge()
                 .activate(
-                        isLimited
-                                ? routes(other, rule())
-                                : routes(rule().with(RouteKey.PREFETCH, false)));
+                        routes(
+                                isLimited
+                                        ? rule().with(RouteKey.MAX_REQUESTS, 4)
+                                        : rule().with(RouteKey.PREFETCH, false)));
         makePopular("/");
         pass(11);
         assertEquals(List.of(), prefetches());

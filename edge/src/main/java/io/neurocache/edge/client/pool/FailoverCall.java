@@ -59,7 +59,7 @@ final class FailoverCall extends PooledCall {
         if (load == null) {
             int max = group.rules().maxRequests();
             AddressLoad next = pool.load(address);
-            if (!(max == 0 ? next.start(0) : next.start(this, max))) {
+            if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max))) {
                 String detail = "it already has " + max + " requests (max-requests)";
                 attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
                 return;
@@ -115,12 +115,19 @@ final class FailoverCall extends PooledCall {
         if (!isProbe()) {
             stats().ended(result);
         }
-        if (load != null && group.rules().maxRequests() == 0) {
-            load.end();
-        } else if (load != null) {
+        if (load != null && group.rules().maxRequests() > 0) {
             load.end(this);
+        } else if (load != null && isCounted()) {
+            load.end();
         }
         load = null;
+    }
+
+    /**
+     * A prefetch without a limit must not use up the one that another route has for the address.
+     */
+    private boolean isCounted() {
+        return group.rules().maxRequests() > 0 || !caller().isPrefetch();
     }
 
     @Override
