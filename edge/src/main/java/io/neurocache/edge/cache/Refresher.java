@@ -136,8 +136,8 @@ public final class Refresher implements CacheRefresher {
     }
 
     /** Returns whether a refresh could take the last request that the origin accepts. */
-    private static boolean isLimited(CacheRequest request) {
-        return request.group().rules().maxRequests() > 0;
+    private boolean isLimited(CacheRequest request) {
+        return cache.upstreams.origins().isLimited(request.group());
     }
 
     private State state(String key, StoredHead head) {

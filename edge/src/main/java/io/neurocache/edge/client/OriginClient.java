@@ -31,6 +31,11 @@ public interface OriginClient {
     /** Returns whether recent calls to all addresses of a group failed. */
     boolean isFailing(OriginGroup group);
 
+    /** Returns whether a group has max-requests, or an address of it recently had for another. */
+    default boolean isLimited(OriginGroup group) {
+        return group.rules().maxRequests() > 0;
+    }
+
     /**
      * Returns true if the caller should check whether a failing group has recovered. Returns true
      * for one caller at a time, and less often the longer the group fails.

@@ -447,6 +447,28 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
+    void limitOfAnotherRouteForbidsItForAnHour() throws IOException {
+        Rule api =
+                Rules.of(Glob.of("/api/**"), List.of(origin.address()))
+                        .with(RouteKey.MAX_REQUESTS, 4);
+        rig.edge()
+                .activate(
+                        new Routes(List.of(api, rule()), List.of(AddressRange.parse("127.0.0.1"))));
+        get("/api/a");
+        makePopular("/");
+        pass(11);
+        assertEquals(List.of(), prefetches());
+
+        rig.pass(Duration.ofHours(1));
+        // After an hour without visits, a rate needs more of them.
+        for (int i = 0; i < 40; i++) {
+            get("/new");
+            pass(1);
+        }
+        assertFalse(prefetches().isEmpty(), () -> warmer.forecast(SITE + "/new").toString());
+    }
+
+    @Test
     void filesAreFetchedWhileTheirPageIsStillAwaited() throws IOException {
         for (int client = 1_000; client < 1_002; client++) {
             begin(client, "/page").get();

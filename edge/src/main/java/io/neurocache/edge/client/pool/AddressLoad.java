@@ -32,6 +32,10 @@ final class AddressLoad {
     private final Slots limited = new Slots();
 
     private final AtomicInteger active = new AtomicInteger();
+
+    /** When the last call with a maximum started; the minimum for never. */
+    private volatile long limitedNanos = Long.MIN_VALUE;
+
     private final OriginStats stats = new OriginStats();
     private final AtomicInteger credit = new AtomicInteger(MAX_CREDIT);
 
@@ -84,7 +88,8 @@ final class AddressLoad {
      * Counts a call against a positive maximum. If that is reached, ends a call of a client that
      * has far more, or returns false. {@link #end(PooledCall)} must follow otherwise.
      */
-    boolean start(PooledCall call, int max) {
+    boolean start(PooledCall call, int max, long nowNanos) {
+        limitedNanos = nowNanos;
         synchronized (limited) {
             if (!start(max)) {
                 PooledCall loser = limited.excess(call.client(), max, _ -> true);
@@ -98,6 +103,12 @@ final class AddressLoad {
             limited.add(call);
             return true;
         }
+    }
+
+    /** Returns whether a call within the last hour had a maximum. */
+    boolean isLimited(long nowNanos) {
+        long last = limitedNanos;
+        return last != Long.MIN_VALUE && nowNanos - last < TimeUnit.HOURS.toNanos(1);
     }
 
     /** Counts the end of a call that was counted against a maximum. */

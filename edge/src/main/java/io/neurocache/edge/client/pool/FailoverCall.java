@@ -59,7 +59,7 @@ final class FailoverCall extends PooledCall {
         if (load == null) {
             int max = group.rules().maxRequests();
             AddressLoad next = pool.load(address);
-            if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max))) {
+            if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max, nanoTime()))) {
                 String detail = "it already has " + max + " requests (max-requests)";
                 attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
                 return;

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.Ticker;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.BufferBudget;
 import io.neurocache.edge.client.Caller;
@@ -33,6 +34,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     /** How much origins may send ahead of slow clients over HTTP/2, besides the initial windows. */
     private static final long MAX_READ_AHEAD_BYTES = 16L << 20;
 
+    private final Ticker ticker;
     private final ConnectionPools connections;
     private final ChannelFactory<? extends Channel> sockets;
     private final OriginTls tls;
@@ -59,6 +61,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         this.health =
                 new HealthTracker<>(
                         rules.firstPenalty(), rules.maxPenalty(), group.ticker()::nanoTime);
+        this.ticker = group.ticker();
         this.probes = new HealthProbes(group.next(), this, rules, health);
         probes.start();
     }
@@ -133,6 +136,13 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     @Override
     public boolean isFailing(OriginGroup group) {
         return health.areFailing(group.addresses());
+    }
+
+    @Override
+    public boolean isLimited(OriginGroup group) {
+        long now = ticker.nanoTime();
+        return OriginClient.super.isLimited(group)
+                || group.addresses().stream().anyMatch(address -> load(address).isLimited(now));
     }
 
     @Override
