@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.base.Check;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
@@ -448,9 +449,8 @@ class EdgeWarmerTest implements PredictionListener {
 
     @Test
     void limitOfAnotherRouteForbidsItForAnHour() throws IOException {
-        Rule api =
-                Rules.of(Glob.of("/api/**"), List.of(origin.address()))
-                        .with(RouteKey.MAX_REQUESTS, 4);
+        OriginAddress withPath = OriginAddress.parse(origin.address() + "/v1");
+        Rule api = Rules.of(Glob.of("/api/**"), List.of(withPath)).with(RouteKey.MAX_REQUESTS, 4);
         rig.edge()
                 .activate(
                         new Routes(List.of(api, rule()), List.of(AddressRange.parse("127.0.0.1"))));

@@ -88,8 +88,7 @@ final class AddressLoad {
      * Counts a call against a positive maximum. If that is reached, ends a call of a client that
      * has far more, or returns false. {@link #end(PooledCall)} must follow otherwise.
      */
-    boolean start(PooledCall call, int max, long nowNanos) {
-        limitedNanos = nowNanos;
+    boolean start(PooledCall call, int max) {
         synchronized (limited) {
             if (!start(max)) {
                 PooledCall loser = limited.excess(call.client(), max, _ -> true);
@@ -103,6 +102,11 @@ final class AddressLoad {
             limited.add(call);
             return true;
         }
+    }
+
+    /** Records a call with a maximum. */
+    void limited(long nowNanos) {
+        limitedNanos = nowNanos;
     }
 
     /** Returns whether a call within the last hour had a maximum. */

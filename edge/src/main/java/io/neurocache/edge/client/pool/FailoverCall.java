@@ -58,8 +58,11 @@ final class FailoverCall extends PooledCall {
     void acquire(boolean fresh) {
         if (load == null) {
             int max = group.rules().maxRequests();
+            if (max > 0) {
+                pool.serverLoad(address).limited(nanoTime());
+            }
             AddressLoad next = pool.load(address);
-            if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max, nanoTime()))) {
+            if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max))) {
                 String detail = "it already has " + max + " requests (max-requests)";
                 attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
                 return;

@@ -142,7 +142,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     public boolean isLimited(OriginGroup group) {
         long now = ticker.nanoTime();
         return OriginClient.super.isLimited(group)
-                || group.addresses().stream().anyMatch(address -> load(address).isLimited(now));
+                || group.addresses().stream()
+                        .anyMatch(address -> serverLoad(address).isLimited(now));
     }
 
     @Override
@@ -157,6 +158,11 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     AddressLoad load(OriginAddress address) {
         return balancer.load(address);
+    }
+
+    /** Returns the load of an address without its path. */
+    AddressLoad serverLoad(OriginAddress address) {
+        return load(new OriginAddress(address.tls(), address.host(), address.port(), ""));
     }
 
     public PoolCounters counters() {
