@@ -66,10 +66,26 @@ test("picture: the themes have different backgrounds", { fixture: "short" }, asy
     assert(light !== (await background()), "light and dark");
 });
 
+/** Lets the page's clock advance by frames, so that a slow machine draws the same animation. */
+function useFrameClock() {
+    const FRAME_MS = 100;
+    const request = requestAnimationFrame;
+    let now = 0;
+    let lastFrame;
+    performance.now = () => now;
+    globalThis.requestAnimationFrame = (callback) =>
+        request((frame) => {
+            if (frame !== lastFrame) now += FRAME_MS;
+            lastFrame = frame;
+            callback(now);
+        });
+}
+
 test("picture: above 300 message dots, edges are highlighted", {
     fixture: "short",
     changesPage: true,
 }, async ({ page, server }) => {
+    await page.addInitScript(useFrameClock);
     // Count dots (drawn as shapes) and highlights (drawn as lines) in each frame.
     await page.addInitScript(() => {
         globalThis.painted = { dots: 0, mostDots: 0, highlights: 0, frames: 0 };
