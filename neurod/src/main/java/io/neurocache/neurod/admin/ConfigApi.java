@@ -12,6 +12,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.SiteEditor;
+import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /**
  * Serves {@code /admin/config}: the origins.yaml that all nodes use. The caller has checked that
@@ -40,12 +40,7 @@ final class ConfigApi {
     private final EdgeMembership members;
     private final Settings settings;
 
-    private final Semaphore requests = new Semaphore(MAX_REQUESTS);
-
-    /** Handles a request and may block. */
-    private interface Handler {
-        void run() throws IOException, InterruptedException;
-    }
+    private final BlockingRequests requests = new BlockingRequests("config-api", MAX_REQUESTS);
 
     ConfigApi(ClusterConfig config, EdgeMembership members, Settings settings) {
         this.config = config;
@@ -55,7 +50,7 @@ final class ConfigApi {
 
     /** Sends the current version, or the one with a number. */
     void show(Exchange exchange, String number) {
-        start(
+        requests.start(
                 exchange,
                 () -> {
                     Optional<Version> found =
@@ -85,7 +80,7 @@ final class ConfigApi {
      * Before the first version, that is this node's own file.
      */
     void propose(Exchange exchange, Query query) {
-        start(
+        requests.start(
                 exchange,
                 () -> {
                     Version current = config.current();
@@ -109,7 +104,7 @@ final class ConfigApi {
     }
 
     void history(Exchange exchange) {
-        start(
+        requests.start(
                 exchange,
                 () -> {
                     List<AdminReply.ConfigVersion> versions =
@@ -132,7 +127,7 @@ final class ConfigApi {
         BodyAggregator.collect(
                 exchange,
                 ClusterConfig.MAX_BYTES,
-                file -> start(exchange, () -> apply(exchange, file, base, isDryRun)),
+                file -> requests.start(exchange, () -> apply(exchange, file, base, isDryRun)),
                 () -> Responses.text(exchange, 413, "The file is larger than 512 KiB."));
     }
 
@@ -164,26 +159,5 @@ final class ConfigApi {
         Map<Integer, String> problems = config.awaitNodes(number, members.members(), NODES_TIMEOUT);
         problems.forEach((node, problem) -> nodes.add(new AdminReply.ConfigOutcome(node, problem)));
         Responses.json(exchange, 200, new AdminReply.ConfigApplied(number, nodes));
-    }
-
-    private void start(Exchange exchange, Handler handler) {
-        if (!requests.tryAcquire()) {
-            Responses.text(exchange, 503, "Too many requests at once.");
-            return;
-        }
-        Thread.ofVirtual()
-                .name("config-api")
-                .start(() -> {
-                    try {
-                        handler.run();
-                    } catch (IOException e) {
-                        Responses.text(
-                                exchange, 503, "The cluster does not respond: " + e.getMessage());
-                    } catch (InterruptedException _) {
-                        Thread.currentThread().interrupt();
-                    } finally {
-                        requests.release();
-                    }
-                });
     }
 }

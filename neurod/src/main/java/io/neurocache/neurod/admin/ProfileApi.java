@@ -1,12 +1,12 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.Responses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 
@@ -37,28 +37,16 @@ final class ProfileApi {
                     "jdk.CPULoad",
                     "jdk.ThreadCPULoad");
 
-    private final AtomicBoolean isRecording = new AtomicBoolean();
+    private final BlockingRequests recordings = new BlockingRequests("profile", 1);
 
     /** Responds after this many seconds. */
     void profile(Exchange exchange, int seconds) {
         if (!FlightRecorder.isAvailable()) {
             Responses.text(exchange, 501, "This JVM has no flight recorder.");
-        } else if (isRecording.getAndSet(true)) {
-            Responses.text(exchange, 503, "Another profile is being recorded.");
         } else {
-            Thread.ofVirtual().name("profile").start(() -> respond(exchange, seconds));
-        }
-    }
-
-    private void respond(Exchange exchange, int seconds) {
-        try {
-            Responses.ok(exchange, TYPE, record(Duration.ofSeconds(seconds)));
-        } catch (IOException | RuntimeException e) {
-            Responses.text(exchange, 500, "The flight recorder failed: " + e.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } finally {
-            isRecording.set(false);
+            recordings.start(
+                    exchange,
+                    () -> Responses.ok(exchange, TYPE, record(Duration.ofSeconds(seconds))));
         }
     }
 

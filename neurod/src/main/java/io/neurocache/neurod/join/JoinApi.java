@@ -16,6 +16,7 @@ import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.JoinSettings;
 import io.neurocache.neurod.config.Settings;
+import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
 import io.neurocache.raft.ByteString;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class JoinApi {
     private final Joiner joiner;
     private final Settings settings;
     private final Invitations invitations;
-    private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+    private final BlockingRequests requests = new BlockingRequests("join-api", MAX_REQUESTS);
 
     /** The fields of all three requests. */
     private record Body(String ttl, int uses, String invitation, String address, boolean force) {}
@@ -72,24 +72,13 @@ public final class JoinApi {
 
     /** Responds to the request of an admin. Does not block. */
     public void handle(Exchange exchange, String path, byte[] body) {
-        if (!requests.tryAcquire()) {
-            Responses.text(exchange, 503, "Too many requests at once.");
-            return;
-        }
-        Thread.ofVirtual()
-                .name("join-api")
-                .start(() -> {
+        requests.start(
+                exchange,
+                () -> {
                     try {
                         Responses.json(exchange, 200, serve(path, parse(body)));
-                    } catch (RequestException e) {
-                        e.send(exchange);
                     } catch (IllegalArgumentException e) {
-                        Responses.text(exchange, 400, "Invalid request: " + e.getMessage() + ".");
-                    } catch (IOException | InterruptedException e) {
-                        Responses.text(
-                                exchange, 503, "The request failed: " + e.getMessage() + ".");
-                    } finally {
-                        requests.release();
+                        throw new RequestException("Invalid request: " + e.getMessage() + ".");
                     }
                 });
     }
