@@ -113,9 +113,16 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         return dropped.sum();
     }
 
+    /** Kubernetes and load balancers send one every few seconds. */
+    private static boolean isPassedProbe(RequestRecord response) {
+        return response.outcome() == Outcome.OPERATOR
+                && response.status() == 200
+                && response.request().target().startsWith("/health");
+    }
+
     @Override
     public void responseEnded(RequestRecord response) {
-        if (response.outcome() == Outcome.TO_PEER) {
+        if (response.outcome() == Outcome.TO_PEER || isPassedProbe(response)) {
             return;
         }
         Lines lines = ofEventLoop.get();

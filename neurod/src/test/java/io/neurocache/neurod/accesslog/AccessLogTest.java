@@ -83,6 +83,16 @@ class AccessLogTest {
     }
 
     @Test
+    void omitsHealthChecksOfTheNodeButNotOfASite() throws IOException {
+        RequestHead probe = new RequestHead("GET", "http", "a", "/health/live", Fields.EMPTY);
+        try (AccessLog log = open(Format.COMBINED)) {
+            log.responseEnded(EndedResponse.to(probe, Outcome.OPERATOR));
+            log.responseEnded(EndedResponse.to(probe, Outcome.MISS));
+        }
+        assertEquals(1, Files.readAllLines(file()).size());
+    }
+
+    @Test
     @Timeout(30)
     void reopensARenamedFile() throws IOException {
         Path renamed = directory.resolve("access.log.1");
