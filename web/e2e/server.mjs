@@ -126,6 +126,11 @@ export class FixtureServer {
     }
 
     session(request, response) {
+        if (request.method === "DELETE") {
+            this.isAuthorized = false;
+            response.writeHead(204).end();
+            return;
+        }
         if (request.headers.authorization !== "Bearer right-token") {
             json(response, 401, {
                 error: { code: "Unauthorized", message: "Invalid token." },

@@ -154,24 +154,28 @@ test("state: a saved recording can be opened again", { fixture: "short" }, async
 
 const UNAUTHORIZED = { fixture: "short", mayLog: /401/ };
 
-test(
-    "state: an unauthorized page works after signing in",
-    UNAUTHORIZED,
-    async ({ page, server }) => {
-        server.isAuthorized = false;
-        await open(page, server);
-        await page.waitForSelector("text=Not signed in.");
-        await inBothThemes(page, "unauthorized");
-        await page.getByRole("button", { name: "Sign in" }).click();
-        await page.getByLabel("Token").fill("wrong");
-        await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
-        await page.waitForSelector("text=Invalid token.");
-        await inBothThemes(page, "sign in", "dialog[open]");
-        await page.getByLabel("Token").fill("right-token");
-        await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
-        await page.waitForSelector("text=All origins answer.");
-    },
-);
+test("state: an unauthorized page can sign in and out", UNAUTHORIZED, async ({ page, server }) => {
+    server.isAuthorized = false;
+    await open(page, server);
+    await page.waitForSelector("text=Not signed in.");
+    await inBothThemes(page, "unauthorized");
+    await page.getByRole("button", { name: "Sign in" }).click();
+    await page.getByLabel("Token").fill("wrong");
+    await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
+    await page.waitForSelector("text=Invalid token.");
+    await inBothThemes(page, "sign in", "dialog[open]");
+    await page.getByLabel("Token").fill("right-token");
+    await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
+    await page.waitForSelector("text=All origins answer.");
+    await page.setViewportSize({ width: 360, height: 800 });
+    await eventually("the header fits a phone", () =>
+        page.evaluate(() => document.documentElement.scrollWidth === 360),
+    );
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.getByRole("button", { name: "Sign out" }).click();
+    await page.waitForSelector("text=Not signed in.");
+    assertEqual(server.isAuthorized, false, "the node has ended the session");
+});
 
 test("state: after an upgrade of the node, the page asks for a reload", {
     fixture: "short",

@@ -86,6 +86,17 @@ export async function signIn(token: string): Promise<Outcome<unknown>> {
     });
 }
 
+export function hasSession(): boolean {
+    return localStorage.getItem(SESSION) !== null;
+}
+
+/** Ends the session on all nodes. Without its key, this browser is signed out even if that fails. */
+export async function signOut(): Promise<void> {
+    await call("/admin/session", { method: "DELETE" });
+    localStorage.removeItem(SESSION);
+    window.location.reload();
+}
+
 export interface HistoryRange {
     from?: number;
     to?: number;

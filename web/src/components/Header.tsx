@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { hasSession, signOut } from "../api/http";
 import { SCREENS } from "../screens/screens";
 import { useLocation, useView } from "../store/hooks";
 import { linkTo, pushQuery } from "../store/location";
@@ -51,6 +52,10 @@ function SignInButton() {
             {connection.phase === "unauthorized" ? (
                 <button type="button" className="primary" onClick={() => setSigningIn(true)}>
                     Sign in
+                </button>
+            ) : hasSession() ? (
+                <button type="button" className="quiet" onClick={signOut}>
+                    Sign out
                 </button>
             ) : null}
             <SignIn isOpen={isSigningIn} onClose={() => setSigningIn(false)} />

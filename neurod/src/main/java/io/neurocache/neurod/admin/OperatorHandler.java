@@ -147,7 +147,9 @@ public final class OperatorHandler implements ExchangeHandler {
                             exchange,
                             _ -> Responses.ok(exchange, PROMETHEUS, metrics.prometheus()));
             case "/metrics/history" -> admin.read(exchange, query -> history(exchange, query));
-            case "/wire" -> admin.read(exchange, _ -> events.bus().stream(exchange));
+            case "/wire" ->
+                    admin.read(
+                            exchange, _ -> events.bus().stream(exchange, () -> isReader(exchange)));
             case "/wire/history" -> admin.read(exchange, _ -> events.bus().history(exchange));
             default -> ui(exchange, path);
         }

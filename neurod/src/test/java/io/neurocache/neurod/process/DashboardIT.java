@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.edge.testing.Await;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -164,7 +166,14 @@ class DashboardIT {
                             .header("Origin", "http://127.0.0.1:" + node.port());
             assertEquals(200, send(own).statusCode());
 
+            HttpResponse<InputStream> stream =
+                    client.send(
+                            forwarded(node, "/wire").headers(session).build(),
+                            HttpResponse.BodyHandlers.ofInputStream());
+            assertEquals(200, stream.statusCode());
             send(forwarded(node, "/admin/session").headers(session).DELETE());
+            // Returns only if the stream ends with its session.
+            stream.body().transferTo(OutputStream.nullOutputStream());
             assertEquals(401, send(forwarded(node, "/admin/top").headers(session)).statusCode());
             String ended = "{\"id\":1,\"op\":\"get\",\"key\":\"neurocache/ended-sessions\"}";
             Await.until(

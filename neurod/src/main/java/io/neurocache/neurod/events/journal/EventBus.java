@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -206,8 +207,13 @@ public final class EventBus implements AutoCloseable {
 
     // ---- Readers.
 
-    /** Responds to {@code GET /wire}; called on the exchange's event loop. */
-    public void stream(Exchange exchange) {
+    /**
+     * Responds to {@code GET /wire}; called on the exchange's event loop.
+     *
+     * @param isAllowed returns false once the client's token or session has ended, which ends the
+     *     stream
+     */
+    public void stream(Exchange exchange, BooleanSupplier isAllowed) {
         accept(
                 exchange,
                 streams,
@@ -215,7 +221,8 @@ public final class EventBus implements AutoCloseable {
                 query -> {
                     exchange.writeBody(
                             Unpooled.copiedBuffer("retry: 1000\n\n", StandardCharsets.US_ASCII));
-                    return new LiveReader(exchange, query, this::snapshot, nanoClock.getAsLong());
+                    return new LiveReader(
+                            exchange, isAllowed, query, this::snapshot, nanoClock.getAsLong());
                 });
     }
 

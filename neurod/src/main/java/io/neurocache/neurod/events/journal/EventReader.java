@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Sends events to one client. The next chunk is read only after the client has accepted the
@@ -22,6 +23,7 @@ abstract class EventReader implements Exchange.Listener {
     private static final int MAX_CHUNKS = 4;
 
     private final Exchange exchange;
+    private final BooleanSupplier isAllowed;
 
     /**
      * Whether the next chunk may be sent. Set on the event loop, cleared by the event bus thread.
@@ -31,8 +33,12 @@ abstract class EventReader implements Exchange.Listener {
     private volatile boolean isClosed;
     private Runnable onClose = () -> {};
 
-    EventReader(Exchange exchange) {
+    /**
+     * Creates a reader that asks on the event loop, before each chunk, if the client may have it.
+     */
+    EventReader(Exchange exchange, BooleanSupplier isAllowed) {
         this.exchange = exchange;
+        this.isAllowed = isAllowed;
     }
 
     /** Starts to follow the connection, and runs an action once it is closed. */
@@ -67,10 +73,11 @@ abstract class EventReader implements Exchange.Listener {
         byte[] bytes = out.toString().getBytes(UTF_8);
         exchange.eventLoop()
                 .execute(() -> {
-                    if (bytes.length > 0) {
+                    boolean mayRead = isAllowed.getAsBoolean();
+                    if (mayRead && bytes.length > 0) {
                         exchange.writeBody(Unpooled.wrappedBuffer(bytes));
                     }
-                    if (isLast) {
+                    if (isLast || !mayRead) {
                         exchange.finish(Fields.EMPTY);
                     } else if (exchange.isWritable()) {
                         isReady = true;

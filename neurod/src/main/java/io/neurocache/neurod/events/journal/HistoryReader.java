@@ -14,7 +14,7 @@ final class HistoryReader extends EventReader {
     private boolean isComplete;
 
     HistoryReader(Exchange exchange, EventQuery query) {
-        super(exchange);
+        super(exchange, () -> true);
         this.query = query;
         this.left = query.limit();
     }

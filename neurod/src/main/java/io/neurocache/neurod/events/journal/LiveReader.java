@@ -4,6 +4,7 @@ import io.neurocache.edge.exchange.Exchange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,13 @@ final class LiveReader extends EventReader {
     private Journal.@Nullable Cursor cursor;
     private long sentNanos;
 
-    LiveReader(Exchange exchange, EventQuery query, Supplier<Event> snapshot, long nowNanos) {
-        super(exchange);
+    LiveReader(
+            Exchange exchange,
+            BooleanSupplier isAllowed,
+            EventQuery query,
+            Supplier<Event> snapshot,
+            long nowNanos) {
+        super(exchange, isAllowed);
         this.query = query;
         this.snapshot = snapshot;
         this.sentNanos = nowNanos;

@@ -16,6 +16,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -50,6 +51,7 @@ class EventBusTest {
     private final AtomicLong nanos = new AtomicLong(1);
     private final AtomicInteger applied = new AtomicInteger();
     private final List<EventBody> restored = new ArrayList<>();
+    private final AtomicBoolean isAllowed = new AtomicBoolean(true);
     private EventBus eventBus;
 
     /** Counts applied events. */
@@ -101,7 +103,7 @@ class EventBusTest {
 
     private FakeExchange stream(String parameters, String... fields) {
         FakeExchange exchange = exchange("/wire" + parameters, fields);
-        exchange.on(() -> eventBus.stream(exchange));
+        exchange.on(() -> eventBus.stream(exchange, isAllowed::get));
         return exchange;
     }
 
@@ -361,12 +363,21 @@ class EventBusTest {
         assertTrue(reader.body().endsWith("}\n\n:\n\n"), reader.body());
     }
 
+    @Test
+    void endsTheStreamOfAClientThatMayNoLongerRead() {
+        FakeExchange reader = stream("");
+        reader.awaitText("event: snapshot");
+        isAllowed.set(false);
+        eventBus.publish(VOTE);
+        assertFalse(reader.awaitEnd().body().contains("event: vote"), reader.body());
+    }
+
     // ---- Other requests.
 
     @Test
     void respondsToHeadWithoutCountingAReader() {
         FakeExchange exchange = new FakeExchange(loop, "HEAD", "/wire");
-        exchange.on(() -> eventBus.stream(exchange));
+        exchange.on(() -> eventBus.stream(exchange, isAllowed::get));
         exchange.awaitEnd();
         assertEquals(200, exchange.status());
         assertEquals("text/event-stream", exchange.fields().first("Content-Type"));
