@@ -53,6 +53,7 @@
     <pytorch.version>2.7.1</pytorch.version>
     <pytorch-jni.version>2.7.1-0.35.1</pytorch-jni.version>
     <commons-codec.version>1.23.0</commons-codec.version>
+    <spring-security.version>7.2.0</spring-security.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
@@ -222,6 +223,11 @@
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
         <version>${commons-codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-crypto</artifactId>
+        <version>${spring-security.version}</version>
       </dependency>
       <dependency>
         <groupId>com.microsoft.onnxruntime</groupId>

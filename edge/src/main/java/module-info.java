@@ -29,6 +29,7 @@ module io.neurocache.edge {
     requires com.fasterxml.jackson.databind;
     requires org.apache.commons.codec;
     requires org.slf4j;
+    requires spring.security.crypto;
     requires jdk.management;
 
     exports io.neurocache.edge;

@@ -24,9 +24,10 @@ import org.apache.commons.codec.digest.Crypt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
- * Checks user names and passwords (RFC 7617) against hashes of SHA-crypt.
+ * Checks user names and passwords (RFC 7617) against hashes of SHA-crypt and bcrypt.
  *
  * <p>Such a hash takes milliseconds on purpose. So it is computed on one thread of its own, and
  * only for credentials that have not passed yet; those that have are remembered as a keyed SHA-256.
@@ -42,6 +43,9 @@ public final class PasswordCheck implements AutoCloseable {
 
     /** The time for a hash grows with the square of the length. */
     private static final int MAX_PASSWORD_BYTES = 256;
+
+    /** Other programs ignore the rest of a password, too. */
+    private static final int MAX_BCRYPT_BYTES = 72;
 
     private static final int MAX_WAITING = 2048;
     private static final int MAX_CLIENTS = 10_000;
@@ -217,6 +221,10 @@ public final class PasswordCheck implements AutoCloseable {
 
     private static boolean matches(byte[] password, String hash) {
         try {
+            if (hash.startsWith("$2")) {
+                int length = Math.min(password.length, MAX_BCRYPT_BYTES);
+                return BCrypt.checkpw(Arrays.copyOf(password, length), hash);
+            }
             byte[] computed = Crypt.crypt(password, hash).getBytes(StandardCharsets.UTF_8);
             return MessageDigest.isEqual(computed, hash.getBytes(StandardCharsets.UTF_8));
         } catch (IllegalArgumentException invalidHash) {

@@ -25,9 +25,47 @@ public final class SyntheticResponses {
         text(exchange, status, sentence, Fields.EMPTY);
     }
 
-    /** Sends a line of text with additional fields. */
+    /** Sends a line of text with additional fields. Browsers get an error as a page. */
     public void text(Exchange exchange, int status, String sentence, Fields more) {
-        send(exchange, status, "text/plain; charset=utf-8", sentence, more);
+        String id = exchange.visitor().requestId();
+        Fields fields =
+                status < 400 || id.isEmpty()
+                        ? more
+                        : more.toBuilder().add("X-Request-Id", id).build();
+        String accepted = exchange.request().fields().first("Accept");
+        if (status >= 400 && accepted != null && accepted.startsWith("text/html")) {
+            send(exchange, status, "text/html; charset=utf-8", page(status, sentence, id), fields);
+        } else {
+            send(exchange, status, "text/plain; charset=utf-8", sentence, fields);
+        }
+    }
+
+    private static String page(int status, String sentence, String id) {
+        // The sentence may quote the request.
+        String escaped = sentence.replace("&", "&amp;").replace("<", "&lt;");
+        return """
+        <!doctype html>
+        <html lang="en">
+        <meta name="viewport" content="width=device-width, initial-scale=1">
+        <meta name="color-scheme" content="light dark">
+        <title>Error %1$s</title>
+        <body style="font: 1rem/1.5 system-ui; max-width: 36rem; margin: 20vh auto; padding: 1rem">
+        <h1>%2$s</h1>
+        <p>%3$s</p>
+        <p><small>Error %1$s. Request ID: <code>%4$s</code></small></p>
+        </body>
+        </html>\
+        """
+                .formatted(status, heading(status), escaped, id);
+    }
+
+    private static String heading(int status) {
+        return switch (status) {
+            case 401, 403 -> "You do not have access to this page";
+            case 404 -> "This page does not exist";
+            case 429, 502, 503, 504 -> "Please try again in a moment";
+            default -> "This request could not be completed";
+        };
     }
 
     private void send(Exchange exchange, int status, String type, String line, Fields more) {

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  *
  * @param allow lists of addresses; a client must be on each of them
  * @param deny lists of addresses that may not, even if they are allowed
- * @param users passwords by user name, hashed with SHA-crypt; a client must be in each map
+ * @param users passwords by user name, hashed with SHA-crypt or bcrypt; a client must be in each
+ *     map
  * @param rateLimits each of them counts the request
  */
 public record AccessRules(
@@ -22,11 +23,12 @@ public record AccessRules(
         List<List<AddressRange>> deny,
         List<Map<String, String>> users,
         List<RateLimit> rateLimits) {
-    /** SHA-crypt with at most a million rounds, which take less than a second. */
+    /** SHA-crypt with at most a million rounds, or bcrypt up to cost 14: about a second. */
     private static final Pattern PASSWORD_HASH =
             Pattern.compile(
                     "\\$(5\\$(rounds=\\d{4,6}\\$)?[./\\w]{1,16}\\$[./\\w]{43}"
-                            + "|6\\$(rounds=\\d{4,6}\\$)?[./\\w]{1,16}\\$[./\\w]{86})");
+                            + "|6\\$(rounds=\\d{4,6}\\$)?[./\\w]{1,16}\\$[./\\w]{86}"
+                            + "|2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53})");
 
     /**
      * Checks the hash of a password.
@@ -36,7 +38,8 @@ public record AccessRules(
     static String passwordHash(String text) {
         if (!PASSWORD_HASH.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "must be a hash from \"openssl passwd -6\", not a password");
+                    "must be a hash from \"openssl passwd -6\", not a password; or bcrypt with a"
+                            + " cost of 4 to 14");
         }
         return text;
     }

@@ -13,6 +13,7 @@ import io.neurocache.edge.http.StructuredDictionary.StringItem;
 import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,13 +30,15 @@ import org.jspecify.annotations.Nullable;
  * @param version the HTTP version in which the request reached the cluster
  * @param certifiedHost the host, without a port, for which the client has shown a certificate;
  *     empty if it has not
+ * @param id a random number that identifies the request; 0 if no client has sent it
  */
 public record Visitor(
         InetAddress address,
         List<InetAddress> proxies,
         String scheme,
         HttpVersion version,
-        String certifiedHost) {
+        String certifiedHost,
+        long id) {
     /** Limits the work for a request, and the field that it sends to peers and origins. */
     private static final int MAX_PROXIES = 16;
 
@@ -43,6 +46,16 @@ public record Visitor(
 
     public Visitor {
         proxies = List.copyOf(proxies);
+    }
+
+    /** Creates the visitor of a request without an ID. */
+    public Visitor(
+            InetAddress address,
+            List<InetAddress> proxies,
+            String scheme,
+            HttpVersion version,
+            String certifiedHost) {
+        this(address, proxies, scheme, version, certifiedHost, 0);
     }
 
     /** Returns the visitor of a request that no client has sent, such as a prefetch. */
@@ -73,8 +86,16 @@ public record Visitor(
             }
         }
         List<InetAddress> proxies = addresses.subList(1, addresses.size());
+        String id = text(members, "id");
         return new Visitor(
-                addresses.getFirst(), proxies, scheme, version, text(members, "certified"));
+                addresses.getFirst(),
+                proxies,
+                scheme,
+                version,
+                text(members, "certified"),
+                id.length() == 2 * Long.BYTES && id.chars().allMatch(HexFormat::isHexDigit)
+                        ? HexFormat.fromHexDigitsToLong(id)
+                        : 0);
     }
 
     private static String text(Map<String, Item> members, String name) {
@@ -83,8 +104,13 @@ public record Visitor(
 
     /** Returns the members of {@code NeuroCache-Peer} that describe this visitor. */
     public String toPeer() {
-        return "for=\"%s\", scheme=\"%s\", version=\"%s\", certified=\"%s\""
-                .formatted(forwardedFor(), scheme, version.number(), certifiedHost);
+        return "for=\"%s\", scheme=\"%s\", version=\"%s\", certified=\"%s\", id=\"%s\""
+                .formatted(forwardedFor(), scheme, version.number(), certifiedHost, requestId());
+    }
+
+    /** Returns the ID in error pages and the access log: 16 hex digits, or empty without one. */
+    public String requestId() {
+        return id == 0 ? "" : HexFormat.of().toHexDigits(id);
     }
 
     /**
@@ -110,7 +136,7 @@ public record Visitor(
         List<String> schemes = Tokens.list(request, "X-Forwarded-Proto");
         String last = schemes.isEmpty() ? "" : Tokens.lower(schemes.getLast());
         String used = last.equals("https") || last.equals("http") ? last : scheme;
-        return new Visitor(client, passed, used, version, certifiedHost);
+        return new Visitor(client, passed, used, version, certifiedHost, id);
     }
 
     /** Parses an address with an optional port, which some proxies add; null if it is neither. */

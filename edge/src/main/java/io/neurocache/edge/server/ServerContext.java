@@ -25,6 +25,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,12 @@ final class ServerContext {
             HttpVersion protocol) {
         String certified = ServerNameHandler.certifiedHost(connection);
         return new Visitor(
-                remoteAddress.getAddress(), List.of(), request.scheme(), protocol, certified);
+                remoteAddress.getAddress(),
+                List.of(),
+                request.scheme(),
+                protocol,
+                certified,
+                ThreadLocalRandom.current().nextLong());
     }
 
     /**

@@ -8,6 +8,7 @@ import io.neurocache.edge.access.PasswordCheck.Result;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +23,20 @@ final class PasswordCheckTest {
     private static final String SALT = "$5$rounds=1000$salt";
     private static final Map<String, String> USERS =
             Map.of(
-                    "ali", Crypt.crypt("sesame", SALT),
-                    "long", Crypt.crypt("x".repeat(256), SALT),
-                    "longer", Crypt.crypt("x".repeat(257), SALT),
-                    "broken", "$5$");
+                    "ali",
+                    Crypt.crypt("sesame", SALT),
+                    "long",
+                    Crypt.crypt("x".repeat(256), SALT),
+                    "longer",
+                    Crypt.crypt("x".repeat(257), SALT),
+                    "broken",
+                    "$5$",
+                    "htpasswd",
+                    "$2y$05$abcdefghijklmnopqrstuuxXat57odQN9KtJ7jv7/euSZcGr1VWPq",
+                    "caddy",
+                    "$2a$04$abcdefghijklmnopqrstuuNp0iSvv2r.ZAevnGd29e5i7bPSbQf/C",
+                    "cut",
+                    "$2b$04$abcdefghijklmnopqrstuubzadhGtS2zEF.gu0yd0opP6cVzb.e0i");
 
     private final PasswordCheck passwords = new PasswordCheck(EdgeEnvironment.real());
     private final BlockingQueue<String> results = new LinkedBlockingQueue<>();
@@ -61,6 +72,20 @@ final class PasswordCheckTest {
                     proceed.join();
                 });
         assertEquals("busy", next());
+    }
+
+    /** The hashes are from libxcrypt. */
+    @Test
+    void acceptsTheBcryptHashesOfOtherPrograms() throws Exception {
+        for (String right :
+                List.of("htpasswd:open: sésame", "caddy:open: sésame", "cut:" + "x".repeat(80))) {
+            check("a", right);
+            assertEquals("a PASSED", next(), right);
+        }
+        for (String wrong : List.of("htpasswd:open: sesame", "caddy:", "cut:" + "x".repeat(71))) {
+            check("a", wrong);
+            assertEquals("a FAILED", next(), wrong);
+        }
     }
 
     @Test

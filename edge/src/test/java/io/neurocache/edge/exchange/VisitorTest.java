@@ -26,7 +26,8 @@ class VisitorTest {
                         List.of(),
                         "http",
                         HttpVersion.HTTP_3,
-                        "example.com");
+                        "example.com",
+                        -2);
         return connected.resolve(
                 Fields.of("X-Forwarded-For", reported, "X-Forwarded-Proto", "https"), ROUTES);
     }

@@ -36,7 +36,7 @@ enum LineFormat {
             text(to.add("\",\"origin\":\""), response.upstream(), Escaping.JSON);
             uri(to.add("\",\"referer\":\""), field(request, "Referer"), Escaping.JSON);
             text(to.add("\",\"user_agent\":\""), field(request, "User-Agent"), Escaping.JSON);
-            to.add("\"}\n");
+            to.add("\",\"request_id\":\"").add(response.visitor().requestId()).add("\"}\n");
         }
     },
     /** The combined log format. */

@@ -53,7 +53,8 @@ class AccessLogTest {
                         + "\"uri\":\"/a.js?v=1&token=REDACTED&x\",\"proto\":\"HTTP/2.0\","
                         + "\"status\":200,\"bytes\":2326,\"duration\":1.000412,\"complete\":true,"
                         + "\"cache\":\"hit\",\"route\":\"\",\"origin\":\"\","
-                        + "\"referer\":\"/?KEY=REDACTED\",\"user_agent\":\"a\\u0022b\"}\n",
+                        + "\"referer\":\"/?KEY=REDACTED\",\"user_agent\":\"a\\u0022b\","
+                        + "\"request_id\":\"00000000000000ab\"}\n",
                 Files.readString(file()));
     }
 

@@ -1,0 +1,52 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What visitors see of errors. */
+class ErrorPagesTest {
+    private static final String BROWSER = "text/html,application/xhtml+xml,*/*;q=0.8";
+
+    @TempDir Path folder;
+
+    private static String field(HttpResponse<?> response, String name) {
+        return response.headers().firstValue(name).orElse("");
+    }
+
+    @Test
+    void browsersGetAPageWithTheRequestIdAndOthersALine() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always("no HTTP\r\n\r\n"));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            HttpResponse<String> page = rig.get("/a", "Accept", BROWSER, "X-Request-Id", "mine");
+            String id = field(page, "X-Request-Id");
+            assertEquals(502, page.statusCode());
+            assertEquals("text/html; charset=utf-8", field(page, "Content-Type"));
+            assertTrue(id.matches("[0-9a-f]{16}"), id);
+            assertTrue(page.body().contains("<code>" + id + "</code>"), page.body());
+
+            HttpResponse<String> line = rig.get("/b", "Accept", "*/*");
+            assertEquals("The origin sent no usable response: malformed.\n", line.body());
+            assertNotEquals(id, field(line, "X-Request-Id"));
+        }
+    }
+
+    @Test
+    void aRequestCannotPutMarkupIntoThePage() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(""));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            HttpResponse<String> page =
+                    rig.send("POST", "/purge", "{\"<script>\":1}", "Accept", BROWSER);
+            assertTrue(page.body().contains("&lt;script>"), page.body());
+            assertFalse(page.body().contains("<script"), page.body());
+        }
+    }
+}
