@@ -1,5 +1,6 @@
 package io.neurocache.edge.access;
 
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Routes;
 
 /**
@@ -17,7 +18,9 @@ public final class DashboardHosts {
 
     DashboardHosts(Routes routes) {
         this.routes = routes;
-        this.servesAnyHost = routes.all().stream().anyMatch(listed -> listed.hosts().isEmpty());
+        this.servesAnyHost =
+                routes.sites().hosts().contains(HostMap.ANY)
+                        || routes.all().stream().anyMatch(listed -> listed.hosts().isEmpty());
     }
 
     /** Returns whether a host is kept free of pages and objects, for the dashboard. */
@@ -31,6 +34,6 @@ public final class DashboardHosts {
     }
 
     private boolean isNamed(String authority) {
-        return routes.names(authority) || routes.sites().find(authority) != null;
+        return routes.names(authority) || routes.sites().findNamed(authority) != null;
     }
 }

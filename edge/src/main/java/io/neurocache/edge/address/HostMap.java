@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Values by host name. An exact name wins over a wildcard: {@code *.example.com} matches one label
- * before {@code example.com}, not for the bare domain.
+ * before {@code example.com}, not for the bare domain. {@link #ANY} comes last.
  *
  * <p>Immutable.
  */
 public final class HostMap<T> {
+    /** Matches every host. */
+    public static final String ANY = "*";
+
     private final Map<String, T> values = new LinkedHashMap<>();
 
     /**
@@ -36,6 +39,13 @@ public final class HostMap<T> {
      * @param authority a host with an optional port, in any case
      */
     public @Nullable T find(String authority) {
+        T named = findNamed(authority);
+        // Objects under /cache/ have no host, and belong to no site.
+        return named != null || authority.isEmpty() ? named : values.get(ANY);
+    }
+
+    /** Like {@link #find}, but other hosts do not get the value of {@link #ANY}. */
+    public @Nullable T findNamed(String authority) {
         T exact = values.get(authority);
         if (exact != null || values.isEmpty()) {
             return exact;
@@ -61,14 +71,14 @@ public final class HostMap<T> {
 
     /** Returns whether a host is a name, which TLS clients can send, and not an address. */
     public static boolean isName(String host) {
-        return !host.startsWith("[") && !HostPort.isLiteralAddress(host);
+        return !host.equals(ANY) && !host.startsWith("[") && !HostPort.isLiteralAddress(host);
     }
 
     /** Returns whether a list of names and wildcards, as in a certificate, covers a host. */
     public static boolean covers(List<String> names, String host) {
         Map<String, Boolean> covered = new LinkedHashMap<>();
         names.forEach(name -> covered.put(name, true));
-        return new HostMap<>(covered).find(host) != null;
+        return new HostMap<>(covered).findNamed(host) != null;
     }
 
     /** Converts a value, and may fail. */

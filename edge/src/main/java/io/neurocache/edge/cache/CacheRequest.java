@@ -187,6 +187,7 @@ public record CacheRequest(
         return new ReusePolicy(
                 route == null ? 0 : route.get(RouteKey.STALE_IF_ERROR).toSeconds(),
                 route == null ? 0 : route.get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
+                route != null && route.find(RouteKey.STALE_IF_UNREACHABLE) != null,
                 directives.onlyIfCached()
                         ? ReusePolicy.ClientDirectives.HONOR
                         : ReusePolicy.ClientDirectives.IGNORE);

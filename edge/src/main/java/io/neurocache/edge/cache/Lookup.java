@@ -222,7 +222,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         return limitMillis > 0
                 && freshness.currentAgeMillis(nowMillis)
                         < freshness.freshnessLifetimeMillis() + limitMillis
-                && !freshness.staleForbidden()
+                && freshness.yieldsToStaleRule()
                 && head.status() == 200
                 && !cache.mayBeSoftPurged(head)
                 && Crawlers.matches(

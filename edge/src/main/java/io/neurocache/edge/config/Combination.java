@@ -75,10 +75,14 @@ final class Combination {
         return distinctions;
     }
 
-    /** Returns the values of a key that count, in the order of their rules. */
+    /**
+     * Returns the values of a key that count, in the order of their rules. Each is there once, also
+     * if a request matches several paths of one route.
+     */
     <T> List<T> all(RouteKey<T> key) {
         return deciders(key).stream()
                 .map(each -> Objects.requireNonNull(each.rule.find(key)))
+                .distinct()
                 .toList();
     }
 

@@ -172,7 +172,12 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
         }
         names.addAll(ofOnlySite(path));
         if (names.isEmpty()) {
-            String example = hosts().stream().findFirst().orElse("example.com").replace("*", "www");
+            String example =
+                    hosts().stream()
+                            .filter(host -> !host.equals(HostMap.ANY))
+                            .findFirst()
+                            .orElse("example.com")
+                            .replace("*", "www");
             throw new IllegalArgumentException(
                     "a path can belong to several hosts here: enter the whole URL, such as https://"
                             + example
@@ -224,7 +229,7 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
             return Stream.concat(ofUrl(url).stream(), Stream.of(encoded(text))).toList();
         }
         boolean isNamed =
-                isValid && (routes.sites().find(authority) != null || routes.names(authority));
+                isValid && (routes.sites().findNamed(authority) != null || routes.names(authority));
         if (isNamed || (mayBePage && routes.serves(authority))) {
             return Stream.concat(
                             atEachPort(authority, target(target)).stream(),

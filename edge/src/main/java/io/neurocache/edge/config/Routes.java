@@ -133,7 +133,8 @@ public final class Routes {
      */
     private static Stream<String> fallbacks(String authority) {
         String host = HostMap.normalized(authority);
-        return Stream.of(host, "*" + host.substring(Math.max(0, host.indexOf('.'))), "");
+        return Stream.of(
+                host, "*" + host.substring(Math.max(0, host.indexOf('.'))), HostMap.ANY, "");
     }
 
     private Stream<KeyNormalizer> formerNormalizers(String authority) {

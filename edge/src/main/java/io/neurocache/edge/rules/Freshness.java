@@ -143,23 +143,18 @@ public record Freshness(
         boolean explicitlyForbidden =
                 directives.mustRevalidate() || directives.proxyRevalidate() || directives.noCache();
         // RFC 9111 §4.2.4 never serves a response with s-maxage stale. But many sites send
-        // "s-maxage=60, stale-while-revalidate=300" and expect both to work.
+        // "s-maxage=60, stale-while-revalidate=300", or set that here, and expect both to work.
         boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT;
-
         long whileRevalidate = directives.staleWhileRevalidate();
         if (whileRevalidate == CacheControl.ABSENT) {
-            whileRevalidate = shared ? 0 : policy.staleWhileRevalidateSeconds();
-        }
-        long ifError = directives.staleIfError();
-        if (explicitlyForbidden || (shared && ifError == CacheControl.ABSENT)) {
-            ifError = 0;
+            whileRevalidate = policy.staleWhileRevalidateSeconds();
         }
         return new Freshness(
                 now,
                 correctedInitialAge(fields, dateValue, responseTimes),
                 lifetime.millis(),
                 explicitlyForbidden ? 0 : whileRevalidate,
-                ifError,
+                explicitlyForbidden ? 0 : directives.staleIfError(),
                 directives.noCache(),
                 explicitlyForbidden || shared,
                 lifetime.source());
@@ -282,6 +277,11 @@ public record Freshness(
      */
     public boolean isServable(long nowMillis) {
         return !alwaysValidate && isFresh(nowMillis);
+    }
+
+    /** Returns whether a rule of the operator may serve it stale. That overrides s-maxage only. */
+    public boolean yieldsToStaleRule() {
+        return !staleForbidden || staleIfErrorSeconds != 0;
     }
 
     /** Returns the remaining freshness, negative once stale: the ttl of RFC 9211 §2.4. */

@@ -9,18 +9,20 @@ import io.neurocache.base.Check;
  *     the response says so itself; 0 for never
  * @param staleIfUnreachableSeconds the same if there is no response at all, for which RFC 9111
  *     §4.2.4 needs no permission; the longer of the two applies then
+ * @param isUnreachableStated whether the operator has set that, so that it overrides s-maxage
  * @param clientDirectives whether a client's Cache-Control is honored
  */
 public record ReusePolicy(
         long staleIfErrorSeconds,
         long staleIfUnreachableSeconds,
+        boolean isUnreachableStated,
         ClientDirectives clientDirectives) {
 
     /**
      * RFC 9111 without extensions: client directives are honored, and nothing is served stale
      * without permission.
      */
-    public static final ReusePolicy DEFAULT = new ReusePolicy(0, 0, ClientDirectives.HONOR);
+    public static final ReusePolicy DEFAULT = new ReusePolicy(0, 0, false, ClientDirectives.HONOR);
 
     public ReusePolicy {
         Check.argument(

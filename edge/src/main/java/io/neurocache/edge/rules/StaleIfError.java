@@ -30,11 +30,15 @@ public enum StaleIfError {
         if (stored.staleIfErrorSeconds() != CacheControl.ABSENT) {
             return stored.staleIfErrorSeconds();
         }
-        boolean honorsClient = policy.clientDirectives() == ReusePolicy.ClientDirectives.HONOR;
+        // s-maxage yields to what the operator has stated, but not to a default or a client.
+        boolean isAllowed = !stored.staleForbidden();
+        boolean honorsClient =
+                isAllowed && policy.clientDirectives() == ReusePolicy.ClientDirectives.HONOR;
+        boolean isUnreachable = this == NO_RESPONSE && (isAllowed || policy.isUnreachableStated());
         long byRoute =
                 Math.max(
                         policy.staleIfErrorSeconds(),
-                        this == NO_RESPONSE ? policy.staleIfUnreachableSeconds() : 0);
+                        isUnreachable ? policy.staleIfUnreachableSeconds() : 0);
         return Math.max(honorsClient ? request.staleIfError() : 0, byRoute);
     }
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The TLS contexts of a listener's certificates: for TCP, and for QUIC if its library loads.
  * Immutable. Replaced as a whole; open connections keep their context.
  *
- * @param own for clients that send no server name
+ * @param own for clients that send no server name; that of the default site, if there is one
  * @param sites the contexts of sites by host; null if {@code own} serves every name
  * @param clientAuthorities for each of these hosts, who signs the certificates of its clients
  * @param quic the context for QUIC, which selects a certificate by name itself; null without HTTP/3
@@ -57,10 +57,16 @@ record TlsContexts(
     static TlsContexts of(ServerCertificates certificates, boolean http3) throws SSLException {
         HostMap<ServerCertificate> sites = certificates.sites();
         return new TlsContexts(
-                tcpContext(certificates.own()),
+                tcpContext(unnamed(certificates)),
                 sites == null ? null : tcpContexts(sites, certificates.clientAuthorities()),
                 certificates.clientAuthorities(),
                 http3 && Quic.isAvailable() ? quicContext(certificates) : null);
+    }
+
+    private static ServerCertificate unnamed(ServerCertificates certificates) {
+        HostMap<ServerCertificate> sites = certificates.sites();
+        return Objects.requireNonNullElse(
+                sites == null ? null : sites.find(HostMap.ANY), certificates.own());
     }
 
     /** Returns whether the clients of a host need a certificate. */
@@ -153,7 +159,7 @@ record TlsContexts(
         if (sites == null) {
             return quicBuilder(own).build();
         }
-        QuicSslContext unnamed = quicBuilder(own).build();
+        QuicSslContext unnamed = quicBuilder(unnamed(certificates)).build();
         HostMap<QuicSslContext> named = sites.map(certificate -> quicBuilder(certificate).build());
         return quicBuilder(own)
                 .sni(name -> {

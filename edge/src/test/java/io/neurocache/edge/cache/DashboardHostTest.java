@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Conditions;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.config.Site;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -15,6 +17,7 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +67,23 @@ class DashboardHostTest {
             rig.ask("PUT", "a.example", "/admin/config", "Authorization: Bearer " + EdgeRig.TOKEN);
             assertEquals(List.of(), origin.requests());
             assertTrue(rig.ask("GET", "a.example", "/admin/config").contains(PAGE));
+        }
+    }
+
+    @Test
+    void theDefaultSiteDoesNotGetTheHostOfTheDashboard() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+            Site site = new Site(List.of(HostMap.ANY), true, List.of(rule));
+            rig.edge()
+                    .activate(
+                            new Routes(
+                                    new HostMap<>(Map.of(HostMap.ANY, site)),
+                                    List.of(),
+                                    List.of()));
+            assertTrue(rig.ask("GET", "localhost", "/a.html").contains(PAGE));
+            assertFalse(rig.ask("GET", HOST, "/a.html").contains(PAGE));
         }
     }
 

@@ -133,6 +133,35 @@ class SiteListenersIT {
         return response.substring(response.indexOf("\r\n\r\n") + 4);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"other.test", ""})
+    void theDefaultSiteServesOtherNamesAndClientsWithoutOne(String name) throws Exception {
+        ServerCertificate fallback = TestCertificates.in(folder).ofHost("default.test");
+        Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
+        Site site = new Site(List.of(HostMap.ANY), false, List.of(route));
+        rig.edge()
+                .replace(
+                        new Routes(new HostMap<>(Map.of(HostMap.ANY, site)), List.of(), List.of()),
+                        new ServerCertificates(
+                                rig.edge().certificates().own(),
+                                new HostMap<>(Map.of(HostMap.ANY, fallback))));
+        for (String host : List.of("other.test", "192.0.2.1", "other.test")) {
+            try (SSLSocket socket =
+                    (SSLSocket)
+                            ProtocolsIT.trustAll()
+                                    .getSocketFactory()
+                                    .createSocket(InetAddress.getLoopbackAddress(), httpsPort)) {
+                SSLParameters parameters = socket.getSSLParameters();
+                parameters.setServerNames(
+                        name.isEmpty() ? List.of() : List.of(new SNIHostName(name)));
+                socket.setSSLParameters(parameters);
+                assertEquals(fallback.leaf(), socket.getSession().getPeerCertificates()[0]);
+                assertEquals("shop", body(send(socket, "GET", host, "/admin/")));
+            }
+        }
+        assertEquals(2, origin.requests().size());
+    }
+
     @Test
     void httpIsRedirectedToHttps() throws Exception {
         String response = http("GET", "Shop.Example:8080", "/a?b=c");

@@ -34,7 +34,7 @@ class StaleForCrawlersTest {
                     60 | max-age=10                  | ExampleBot/1.0 | 70 | none | 2
                     60 | max-age=10, must-revalidate | ExampleBot/1.0 | 30 | none | 2
                     60 | max-age=10, no-cache        | ExampleBot/1.0 | 30 | none | 2
-                    60 | s-maxage=10                 | ExampleBot/1.0 | 30 | none | 2
+                    60 | s-maxage=10                 | ExampleBot/1.0 | 30 | none | 1
                     60 | max-age=10                  | ExampleBot/1.0 | 30 | hard | 2
                     60 | max-age=10                  | ExampleBot/1.0 | 30 | soft | 2
                     """)

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class Rfc5861Test {
 
     private static final ReusePolicy HOUR =
-            new ReusePolicy(3600, 0, ReusePolicy.ClientDirectives.HONOR);
+            new ReusePolicy(3600, 0, false, ReusePolicy.ClientDirectives.HONOR);
 
     private static boolean after10(StaleIfError kind, String response, ReusePolicy policy) {
         return kind.mayServe(
@@ -63,7 +63,7 @@ class Rfc5861Test {
     @Test
     @DisplayName("RFC 9111 §4.2.4: a disconnected cache may serve stale without anybody's word")
     void disconnected() {
-        ReusePolicy hour = new ReusePolicy(0, 3600, ReusePolicy.ClientDirectives.IGNORE);
+        ReusePolicy hour = new ReusePolicy(0, 3600, false, ReusePolicy.ClientDirectives.IGNORE);
         assertTrue(after10(StaleIfError.NO_RESPONSE, "max-age=5", hour));
 
         assertFalse(after10(StaleIfError.ERROR_RESPONSE, "max-age=5", hour));
@@ -82,10 +82,21 @@ class Rfc5861Test {
     }
 
     @Test
-    @DisplayName("RFC 9111 §4.2.4: s-maxage prohibits it, unless the response allows it itself")
+    @DisplayName(
+            "RFC 9111 §4.2.4: s-maxage prohibits it, unless the response or the operator allows it")
     void sharedMaxAge() {
-        assertFalse(after10(StaleIfError.NO_RESPONSE, "s-maxage=2", HOUR));
-        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2", HOUR));
+        ReusePolicy byDefault = new ReusePolicy(0, 3600, false, ReusePolicy.ClientDirectives.HONOR);
+        ReusePolicy stated = new ReusePolicy(0, 3600, true, ReusePolicy.ClientDirectives.HONOR);
+        CacheControl.Request tolerant =
+                CacheControl.ofRequest(Fields.of("Cache-Control", "stale-if-error=60"));
+        assertFalse(
+                StaleIfError.NO_RESPONSE.mayServe(
+                        tolerant, freshness("Cache-Control", "s-maxage=2"), after(10), byDefault));
+        assertTrue(after10(StaleIfError.NO_RESPONSE, "s-maxage=2", stated));
+        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2", stated));
+        assertTrue(after10(StaleIfError.NO_RESPONSE, "s-maxage=2", HOUR));
+        assertTrue(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2", HOUR));
+        assertFalse(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2, must-revalidate", HOUR));
         assertEquals(504, StaleIfError.errorStatus(502, freshness("Cache-Control", "s-maxage=2")));
         assertTrue(after10(StaleIfError.ERROR_RESPONSE, "s-maxage=2, stale-if-error=60", HOUR));
     }
@@ -104,7 +115,7 @@ class Rfc5861Test {
                         tolerant,
                         stored,
                         after(10),
-                        new ReusePolicy(0, 0, ReusePolicy.ClientDirectives.IGNORE)));
+                        new ReusePolicy(0, 0, false, ReusePolicy.ClientDirectives.IGNORE)));
     }
 
     @Test

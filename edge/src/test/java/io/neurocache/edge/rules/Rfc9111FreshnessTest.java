@@ -339,7 +339,7 @@ class Rfc9111FreshnessTest {
         assertEquals(30, whileRevalidate("max-age=1", policy));
         assertEquals(5, whileRevalidate("max-age=1, stale-while-revalidate=5", policy));
         assertEquals(0, whileRevalidate("max-age=1, must-revalidate", policy));
-        assertEquals(0, whileRevalidate("s-maxage=1", policy));
+        assertEquals(policy.staleWhileRevalidateSeconds(), whileRevalidate("s-maxage=1", policy));
     }
 
     private static long whileRevalidate(String cacheControl, StorePolicy policy) {

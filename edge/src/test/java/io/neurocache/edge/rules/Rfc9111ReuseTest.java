@@ -116,14 +116,14 @@ class Rfc9111ReuseTest {
     }
 
     @Test
-    void sharedMaxAgeYieldsOnlyToTheStaleDirectivesOfTheResponse() {
+    void sharedMaxAgeYieldsToTheStaleDirectivesOfTheResponse() {
         assertEquals(Reuse.STALE, after10("max-stale", "s-maxage=5"));
         Freshness stored =
                 Messages.freshness("Cache-Control", "s-maxage=5, stale-while-revalidate=60");
         assertEquals(
                 Reuse.STALE_WHILE_REVALIDATE,
                 Reuse.decide(CacheControl.Request.NONE, stored, after(10), POLICY));
-        assertEquals(0, stored.staleIfErrorSeconds());
+        assertEquals(CacheControl.ABSENT, stored.staleIfErrorSeconds());
     }
 
     @Test
@@ -136,7 +136,7 @@ class Rfc9111ReuseTest {
 
     @Test
     void clientDirectivesCanBeIgnored() {
-        ReusePolicy deaf = new ReusePolicy(0, 0, ReusePolicy.ClientDirectives.IGNORE);
+        ReusePolicy deaf = new ReusePolicy(0, 0, false, ReusePolicy.ClientDirectives.IGNORE);
         Freshness stored = freshness("Cache-Control", "max-age=60");
         assertEquals(
                 Reuse.FRESH, Reuse.decide(directives("no-cache, max-age=0"), stored, NOW, deaf));
@@ -145,7 +145,7 @@ class Rfc9111ReuseTest {
 
     @Test
     void clientDirectivesCountIfTheLifetimeIsEstimated() {
-        ReusePolicy deaf = new ReusePolicy(0, 0, ReusePolicy.ClientDirectives.IGNORE);
+        ReusePolicy deaf = new ReusePolicy(0, 0, false, ReusePolicy.ClientDirectives.IGNORE);
         Freshness guessed = freshness("Last-Modified", date(-86_400));
         assertEquals(Reuse.FRESH, Reuse.decide(directives("max-age=60"), guessed, NOW, deaf));
         assertEquals(

@@ -47,7 +47,7 @@ final class AcmeReader {
         HostMap<CertificateSource.Files> certificates = sites.certificates();
         Set<String> hosts =
                 sites.sites().hosts().stream()
-                        .filter(host -> certificates.find(host) == null)
+                        .filter(host -> certificates.findNamed(host) == null)
                         .filter(host -> Acme.canIssue(chosen, host))
                         .collect(Collectors.toSet());
         List<Listener.Scheme> schemes =

@@ -80,7 +80,7 @@ public record Origins(
             boolean needsClient = clientAuthorities.hosts().contains(host);
             authoritiesByHost.put(
                     host, needsClient ? Objects.requireNonNull(authorities.find(host)) : List.of());
-            ServerCertificate configured = fromFiles.find(host);
+            ServerCertificate configured = fromFiles.findNamed(host);
             if (configured == null && acme != null && acme.hosts().contains(host)) {
                 configured = issued(Acme.file(directory, host));
             }
@@ -90,6 +90,9 @@ public record Origins(
                 byHost.put(
                         host,
                         new DevelopmentCertificates(directory, authority, clock).ofHost(host));
+            } else if (routes.sites().hosts().contains(HostMap.ANY)) {
+                // Also an address: with the default site's context it would lose its client-ca.
+                byHost.put(host, own);
             }
         }
         return new ServerCertificates(own, new HostMap<>(byHost), new HostMap<>(authoritiesByHost));

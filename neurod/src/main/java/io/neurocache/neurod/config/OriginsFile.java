@@ -88,17 +88,18 @@ public final class OriginsFile {
     /** Returns the rules of a route and of its preset; none if there are errors. */
     private static List<Rule> route(YamlMapping mapping, RuleReader rules) {
         mapping.require("pattern");
-        Rule rule = rules.route(mapping, "pattern", new Rule.Source(mapping.line(), "", false));
+        List<Rule> own =
+                rules.route(mapping, "pattern", new Rule.Source(mapping.line(), "", false));
         Preset preset = mapping.string("preset", Values.oneOf(Preset.class));
-        if (preset != null && !rule.pattern().equals(RuleReader.EVERYTHING)) {
+        if (preset != null && !own.getFirst().pattern().equals(RuleReader.EVERYTHING)) {
             mapping.addAtValue("preset", "preset has rules for all paths; use pattern \"**\"");
         }
         if (!mapping.isValid()) {
             return List.of();
         }
         return preset == null
-                ? List.of(rule)
-                : preset.around(rule, mapping.line("preset"), mapping.errors());
+                ? own
+                : preset.around(own.getFirst(), mapping.line("preset"), mapping.errors());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Site;
@@ -44,10 +45,13 @@ final class OriginsText {
     }
 
     static String certificate(Origins origins, String host) {
-        CertificateSource.Files files = origins.certificates().find(host);
+        CertificateSource.Files files = origins.certificates().findNamed(host);
         Acme acme = origins.acme();
         if (files != null) {
             return files.certificate().toString();
+        }
+        if (host.equals(HostMap.ANY)) {
+            return "that of the node";
         }
         return acme != null && acme.hosts().contains(host)
                 ? "from " + acme.directory().getHost()

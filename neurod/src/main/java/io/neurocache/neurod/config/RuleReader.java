@@ -32,6 +32,7 @@ final class RuleReader {
     private static final List<String> CONDITION_KEYS =
             List.of("host", "method", "header", "cookie", "query");
 
+    private static final int MAX_PATHS = 64;
     private static final String ACCESS_KEY = "aws_access_key_id";
     private static final String SECRET_KEY = "aws_secret_access_key";
     private static final String TOKEN = "aws_session_token";
@@ -86,15 +87,30 @@ final class RuleReader {
                                 "a route needs a condition, such as a path or a cookie; settings"
                                         + " for all go to the site");
                     }
-                    return List.of(route(mapping, "path", source.apply(mapping)));
+                    return route(mapping, "path", source.apply(mapping));
                 });
     }
 
-    /** Reads a route. If there are errors, the result is incomplete. */
-    Rule route(YamlMapping mapping, String pathKey, Rule.Source source) {
-        Glob path =
-                Objects.requireNonNullElse(
-                        mapping.string(pathKey, RuleReader::pattern), EVERYTHING);
+    /** Reads a route, as one rule for each path. If there are errors, the result is incomplete. */
+    List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
+        List<Glob> paths =
+                mapping.atMost(pathKey, MAX_PATHS, mapping.strings(pathKey, RuleReader::pattern));
+        Conditions conditions = conditions(mapping);
+        int before = mapping.errors().count();
+        int earlierLimits = rateLimitCount;
+        List<Rule> rules = new ArrayList<>();
+        for (Glob path : paths.isEmpty() ? List.of(EVERYTHING) : paths) {
+            if (mapping.errors().count() == before
+                    && rules.stream().noneMatch(rule -> rule.pattern().covers(path))) {
+                // All paths count against the same rate limit.
+                rateLimitCount = earlierLimits;
+                rules.add(read(mapping, new Rule(path, conditions, source)));
+            }
+        }
+        return rules;
+    }
+
+    private static Conditions conditions(YamlMapping mapping) {
         String host = mapping.string("host", OriginsFile::host);
         Conditions conditions =
                 (host == null ? Conditions.NONE : Conditions.ofHost(host))
@@ -104,7 +120,7 @@ final class RuleReader {
                     mapping.string(Tokens.lower(place.name()), text -> Conditions.of(place, text));
             conditions = more == null ? conditions : conditions.and(more);
         }
-        return read(mapping, new Rule(path, conditions, source));
+        return conditions;
     }
 
     /** Returns a rule with the keys of a mapping. If there are errors, it is incomplete. */

@@ -129,7 +129,7 @@ final class SitesReader {
             return rule;
         }
         String host = hosts.getFirst();
-        if (host.startsWith(WILDCARD)) {
+        if (host.startsWith(HostMap.ANY)) {
             site.addAtValue(
                     "share-hosts",
                     "share-hosts requests pages from the origin with the first host, which must"
@@ -209,6 +209,9 @@ final class SitesReader {
     private static String host(String text) {
         if (text.contains("://") || text.contains("/")) {
             throw new IllegalArgumentException("must be a host name without scheme and path");
+        }
+        if (text.equals(HostMap.ANY)) {
+            return text;
         }
         boolean isWildcard = text.startsWith(WILDCARD);
         String bare = OriginsFile.host(isWildcard ? text.substring(WILDCARD.length()) : text);

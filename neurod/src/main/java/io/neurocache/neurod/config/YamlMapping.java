@@ -79,7 +79,10 @@ final class YamlMapping implements Mapping {
             addAt(tuple.getKeyNode(), "a key must be a single value");
             return;
         }
-        String key = keyNode.getValue();
+        String key = known.isEmpty() ? parsed("key", keyNode, text -> text) : keyNode.getValue();
+        if (key == null) {
+            return;
+        }
         if (!known.isEmpty() && !known.contains(key)) {
             String suggestion = Suggestion.of(key, known);
             addAt(keyNode, "unknown key " + ConfigErrors.quoted(key) + suggestion);
@@ -260,8 +263,9 @@ final class YamlMapping implements Mapping {
 
     private <T> @Nullable T parsed(String key, Node node, Function<String, T> parser) {
         String text = ((ScalarNode) node).getValue();
+        Variables variables = file.equals(OriginsFile.SHARED) ? Variables.SHARED : Variables.ALL;
         try {
-            return parser.apply(text);
+            return parser.apply(variables.expand(text));
         } catch (IllegalArgumentException e) {
             boolean isSecret = SECRET.contains(key) || SECRET.contains(subject);
             String value = isSecret ? "" : " " + ConfigErrors.quoted(text);

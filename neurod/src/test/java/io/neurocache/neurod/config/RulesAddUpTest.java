@@ -56,6 +56,38 @@ final class RulesAddUpTest {
     }
 
     @Test
+    void aRouteMayListPathsThatShareItsRateLimit() throws Exception {
+        Routes routes =
+                site(
+                        "",
+                        "{ path: ['/a/**', /a/b, '*.css'], rate-limit: 1/s, deny: 192.0.2.1 }",
+                        "{ path: ['/old/**', '/older/**'], redirect: '/new/**', rate-limit: 1/s }");
+        var limits = route(routes, "/a/b").access().rateLimits();
+
+        assertEquals(1, limits.size());
+        assertEquals(limits, route(routes, "/x.css").access().rateLimits());
+        assertEquals(limits, route(routes, "/a/x.css").access().rateLimits());
+        assertNotEquals(limits, route(routes, "/old/a").access().rateLimits());
+        assertFalse(route(routes, "/X.CSS").access().permits(STRANGER));
+        assertTrue(route(routes, "/b").access().permits(STRANGER));
+        assertEquals(
+                "/new/a",
+                Objects.requireNonNull(route(routes, "/older/a").redirect())
+                        .change()
+                        .apply("/older/a"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"[]|ttl: 1h", "[/a, '^/b']|ttl: 1h", "[/a, /b]|ttl: soon"})
+    void anErrorInARouteWithSeveralPathsIsReportedOnce(String paths, String key) {
+        String route = "{ path: " + paths + ", " + key + " }";
+
+        assertEquals(1, assertThrows(ConfigException.class, () -> site("", route)).errors().size());
+    }
+
+    @Test
     void eachKeyIsDecidedOnItsOwn() throws Exception {
         Routes routes =
                 site(
