@@ -23,7 +23,6 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.AuthException;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
-import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -47,7 +46,6 @@ public final class JoinApi {
     private static final int MAX_USES = 63;
     private static final Duration MAX_TTL = Duration.ofDays(7);
     private static final long LEAVE_SECONDS = 60;
-    private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
 
     /** The keys of the nodes themselves are between these two. */
     private static final String OWN_KEYS = "neurocache/";
@@ -267,20 +265,11 @@ public final class JoinApi {
         return settings.id();
     }
 
-    /** Waits for other changes of the members, such as the leader's own. Null after a timeout. */
+    /** Returns null after a timeout. */
     private @Nullable Reply requestRemoval() throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEAVE_SECONDS);
-        while (true) {
-            BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
-            joiner.raft.leave(replies::add);
-            Reply reply = replies.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-            boolean isBusy =
-                    reply instanceof Reply.Failed failed && failed.code() == ErrorCode.OVERLOADED;
-            if (!isBusy || end - System.nanoTime() < BUSY_PAUSE.toNanos()) {
-                return reply;
-            }
-            Thread.sleep(BUSY_PAUSE);
-        }
+        BlockingQueue<Reply> replies = new ArrayBlockingQueue<>(1);
+        joiner.raft.leave(replies::add);
+        return replies.poll(LEAVE_SECONDS, TimeUnit.SECONDS);
     }
 
     private static void rejectIf(boolean condition, String sentence) throws RequestException {

@@ -2,6 +2,7 @@ package io.neurocache.cluster.server;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
@@ -187,7 +188,7 @@ final class LeaderRequests {
         if (call == null) {
             return;
         }
-        if (call.isRetryable && shouldRetry(frame.reply())) {
+        if (call.isRetryable && shouldRetry(call.request, frame.reply())) {
             call.sentTo = HardState.NONE;
         } else if (call.attempts > 1
                 && frame.reply() instanceof Reply.Failed(ErrorCode code, String message)
@@ -199,11 +200,15 @@ final class LeaderRequests {
         }
     }
 
-    private static boolean shouldRetry(Reply reply) {
+    /** A removal waits for other changes of the members, such as the leader's own. */
+    private static boolean shouldRetry(Request request, Reply reply) {
         return switch (reply) {
             case Reply.NotLeader _ -> true;
             case Reply.Failed(ErrorCode code, String _) ->
-                    code == ErrorCode.NO_LEADER || code == ErrorCode.TIMEOUT;
+                    code == ErrorCode.NO_LEADER
+                            || code == ErrorCode.TIMEOUT
+                            || (code == ErrorCode.OVERLOADED
+                                    && request instanceof MemberRequest.RemoveMember);
             default -> false;
         };
     }

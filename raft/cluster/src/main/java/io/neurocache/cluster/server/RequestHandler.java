@@ -355,8 +355,12 @@ final class RequestHandler implements RaftListener, ReplicatedState.Listener {
 
     /** See {@link ClusterServer#leave}. */
     void leave(Consumer<Reply> callback) {
-        sendToLeader(
+        long now = driver.nanoTime();
+        caches.sendToLeader(
                 id -> new MemberRequest.RemoveMember(id, driver.node().id()),
+                // It may have to wait for other changes of the members.
+                now + 4 * driver.requestTimeoutNanos(timeoutNanos),
+                now,
                 reply -> {
                     if (reply instanceof Reply.Failed failed
                             && failed.code() != ErrorCode.NOT_FOUND) {

@@ -120,10 +120,18 @@ class JoinTest {
     @Test
     void noPurgeWaitsForALeaderThatHasLeft() {
         int leader = cluster.leader();
-        assertEquals(new Reply.Done(), cluster.leave(leader));
+        assertEquals(List.of(new Reply.Done()), cluster.leave(leader));
         assertFalse(cluster.serves(leader));
         cluster.crash(leader);
         assertEquals(List.of(), cluster.purge().pending());
+    }
+
+    @Test
+    void aNodeThatLeavesWaitsForAnotherChangeOfTheMembers() {
+        int leader = cluster.leader();
+        assertEquals(
+                List.of(new Reply.Done(), new Reply.Done()),
+                cluster.leave(leader % 3 + 1, (leader + 1) % 3 + 1));
     }
 
     @Test

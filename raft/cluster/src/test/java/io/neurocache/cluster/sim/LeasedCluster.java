@@ -158,11 +158,13 @@ final class LeasedCluster implements AutoCloseable {
         until(returned::isDone);
     }
 
-    Reply leave(int id) {
+    List<Reply> leave(int... ids) {
         List<Reply> replies = new ArrayList<>();
-        life.host(id).run(() -> server(id).leave(replies::add));
-        until(() -> !replies.isEmpty());
-        return replies.getFirst();
+        for (int id : ids) {
+            life.host(id).run(() -> server(id).leave(replies::add));
+        }
+        until(() -> replies.size() == ids.length);
+        return replies;
     }
 
     boolean knowsItWasRemoved(int id) {
