@@ -219,7 +219,7 @@ public final class Cache {
             return;
         }
         SelectedResponse response = SelectedResponse.published(store, handle, head, Fields.EMPTY);
-        Responder.send(this, exchange, request.peer(), response, new CacheStatus.Hit(0, ""));
+        Responder.send(this, exchange, request, response, new CacheStatus.Hit(0, ""));
     }
 
     /**

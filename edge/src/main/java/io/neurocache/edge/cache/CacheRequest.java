@@ -6,6 +6,7 @@ import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.fill.FillRequest;
 import io.neurocache.edge.http.Fields;
@@ -136,6 +137,26 @@ public record CacheRequest(
         return peer.routeIdentity() == routeIdentity()
                 ? this
                 : new CacheRequest(head, key, target, null, fillsAtArrival, peer);
+    }
+
+    /** Returns how URLs in fields are mapped for this client; null for not at all. */
+    @Nullable UrlMap urls() {
+        return UrlMap.of(route, key, head.authority());
+    }
+
+    /** Returns whether a client has requested another URL than that in the key. */
+    boolean differsFromKey() {
+        int host = CacheKey.schemeLength(key) + "//".length();
+        return peer == null
+                && CacheKey.isPage(key)
+                && !(key.startsWith(head.authority(), host)
+                        && key.startsWith(target, host + head.authority().length()));
+    }
+
+    /** Returns the fields of the response to a shared request as this client gets them. */
+    Fields toVisitor(int status, Fields shared) {
+        UrlMap urls = differsFromKey() ? urls() : null;
+        return urls == null ? shared : urls.toVisitor(status, shared, key, target);
     }
 
     /** Returns the origins to call. */

@@ -293,7 +293,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         // After a fill, the response is in the cache only because this request has waited for it.
         exchange.describe(attempts > 0 ? Outcome.MISS : ttl < 0 ? Outcome.STALE : Outcome.HIT, "");
         selected(head, length);
-        Responder.send(cache, exchange, request.peer(), response, new CacheStatus.Hit(ttl, detail));
+        Responder.send(cache, exchange, request, response, new CacheStatus.Hit(ttl, detail));
     }
 
     /** Sends a response for which the request has waited. */
@@ -308,11 +308,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                         && forwarded.sharing() == CacheStatus.Sharing.COLLAPSED
                         && isRefresh();
         Responder.send(
-                cache,
-                exchange,
-                request.peer(),
-                response,
-                isFree ? new CacheStatus.Hit(0, "") : status);
+                cache, exchange, request, response, isFree ? new CacheStatus.Hit(0, "") : status);
     }
 
     private void selected(StoredHead head, long length) {

@@ -110,7 +110,11 @@ final class Relay implements OriginListener {
         OriginGroup group = request.group();
         long length = exchange.requestBodyLength();
         Caller caller =
-                new Caller(Budget.clientOf(exchange.visitor().address()), login(exchange, request));
+                new Caller(
+                        Budget.clientOf(exchange.visitor().address()),
+                        login(exchange, request),
+                        false,
+                        request.urls());
         relay.start(() -> origins.send(exchange.eventLoop(), group, head, length, caller, relay));
     }
 
@@ -226,7 +230,10 @@ final class Relay implements OriginListener {
                         reason, fromOrigin.status(), notStored == null ? "" : notStored.detail());
 
         fields.add(CacheStatus.NAME, status.fieldValue());
-        return new ResponseHead(fromOrigin.status(), fields.build());
+        Fields all = fields.build();
+        return new ResponseHead(
+                fromOrigin.status(),
+                notStored == null ? all : request.toVisitor(fromOrigin.status(), all));
     }
 
     /** Returns the head for a peer, which adds {@code Cache-Status} for its client itself. */

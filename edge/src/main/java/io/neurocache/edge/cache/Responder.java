@@ -22,7 +22,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a selected response: completely, as one or several ranges, or as 304 or 412.
@@ -35,6 +34,7 @@ final class Responder {
     private static final int MAX_OWN_LINES = 4;
 
     private final Exchange exchange;
+    private final CacheRequest cacheRequest;
     private final SelectedResponse selected;
 
     /** The lines that are not stored. */
@@ -44,10 +44,12 @@ final class Responder {
 
     private Responder(
             Exchange exchange,
+            CacheRequest cacheRequest,
             SelectedResponse selected,
             Fields.Builder fields,
             Supplier<Fields> trailers) {
         this.exchange = exchange;
+        this.cacheRequest = cacheRequest;
         this.selected = selected;
         this.fields = fields;
         this.trailers = trailers;
@@ -56,20 +58,19 @@ final class Responder {
     /**
      * Sends a response. Takes ownership of the selected response.
      *
-     * @param peer the peer that sent the request; null for clients
      * @param cacheStatus how the request was handled
      */
     static void send(
             Cache cache,
             Exchange exchange,
-            @Nullable PeerRequestInfo peer,
+            CacheRequest request,
             SelectedResponse selected,
             CacheStatus cacheStatus) {
         long now = cache.clock.millis();
         Fields.Builder fields = Fields.builder(MAX_OWN_LINES);
         fields.add("Age", Long.toString(selected.head().freshness().currentAgeSeconds(now)));
         Supplier<Fields> trailers = () -> Fields.EMPTY;
-        if (peer == null) {
+        if (request.peer() == null) {
             fields.add(CacheStatus.NAME, cacheStatus.fieldValue());
         } else {
             MemorySegment tags = selected.head().encodedTags();
@@ -88,7 +89,7 @@ final class Responder {
             }
         }
 
-        new Responder(exchange, selected, fields, trailers).send(now);
+        new Responder(exchange, request, selected, fields, trailers).send(now);
     }
 
     private static PeerResponseInfo peerResponse(
@@ -208,8 +209,9 @@ final class Responder {
     /** Sends the head with the field lines as they are stored. Returns whether a body follows. */
     private boolean respond(int status) {
         boolean bodyFollows = selected.length() != 0 && !exchange.request().method().equals("HEAD");
-        if (selected.head().hasCacheStatus()) {
-            // The origin's Cache-Status must precede ours, so the lines are decoded.
+        if (selected.head().hasCacheStatus() || cacheRequest.differsFromKey()) {
+            // The origin's Cache-Status must precede ours, or URLs may change. So lines are
+            // decoded.
             selected.block().release();
             respondAfter(selected.head().fields(), status, bodyFollows);
         } else {
@@ -224,7 +226,8 @@ final class Responder {
 
     /** Sends the origin's fields first, so that its Cache-Status precedes ours. */
     private void respondAfter(Fields stored, int status, boolean bodyFollows) {
-        Fields all = stored.toBuilder().addAll(fields.build()).build();
+        Fields all =
+                cacheRequest.toVisitor(status, stored).toBuilder().addAll(fields.build()).build();
         exchange.respond(new ResponseHead(status, all), Unpooled.EMPTY_BUFFER, bodyFollows);
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.base.Budget;
+import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  *     connections}; otherwise null. Connections to origins that it uses are then its own
  * @param isPrefetch whether no visitor waits. Such a request is sent only once, and an origin that
  *     drops it may still serve visitors
+ * @param urls maps the URLs in the fields of the request and the response; null to keep them
  */
-public record Caller(Object client, @Nullable Object login, boolean isPrefetch) {
+public record Caller(
+        Object client, @Nullable Object login, boolean isPrefetch, @Nullable UrlMap urls) {
     /** The edge itself. */
     public static final Caller EDGE = new Caller("edge", null);
 
-    /** Creates a caller that does not prefetch. */
+    /** Creates a caller that does not prefetch and maps no URLs. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, false);
+        this(client, login, false, null);
     }
 
     /**

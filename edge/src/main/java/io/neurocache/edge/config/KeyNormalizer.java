@@ -94,7 +94,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
         return false;
     }
 
-    private static String name(String parameter) {
+    static String name(String parameter) {
         return parameter.substring(0, Tokens.indexOf(parameter, '=', 0, parameter.length()));
     }
 }

@@ -29,6 +29,7 @@ public final class Route {
     private final @Nullable Object[] values;
     private final List<Applied> applied;
     private final List<Rule> restrictions;
+    private final List<String> hosts;
     private final Glob pattern;
     private final int line;
     private final String name;
@@ -72,6 +73,7 @@ public final class Route {
             List<String> hosts,
             ToIntFunction<String> numbers) {
         values = RouteKey.all().stream().map(rules::find).toArray();
+        this.hosts = hosts;
         applied = rules.applied();
         restrictions =
                 applied.stream()
@@ -174,6 +176,7 @@ public final class Route {
         // it.
         String text =
                 parts
+                        + (get(RouteKey.MAP_URLS) ? "" : " unmapped")
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         return Math.max(1, ByteBuffer.wrap(Sha256.of(text)).getLong() >>> 16);
@@ -251,6 +254,18 @@ public final class Route {
     /** Returns how the path changes on its way to the origin; null for not at all. */
     public @Nullable UrlChange rewrite() {
         return find(RouteKey.REWRITE);
+    }
+
+    /** Returns whether its origin also gets paths without the rewrite, by a wider rule. */
+    boolean inheritsRewrittenOrigin() {
+        return applied.stream()
+                .noneMatch(
+                        each -> each.keys.containsAll(List.of(RouteKey.ORIGIN, RouteKey.REWRITE)));
+    }
+
+    /** Returns the hosts of its site; none for the general rules. */
+    List<String> hosts() {
+        return hosts;
     }
 
     /** Returns whether requests to the origin carry the client's Host. */

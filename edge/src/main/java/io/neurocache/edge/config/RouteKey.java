@@ -69,6 +69,10 @@ public final class RouteKey<T> {
     public static final RouteKey<Boolean> PRESERVE_HOST =
             onOrOff("preserve-host").byDefault(true).scope(Scope.OWN_ORIGIN);
 
+    /** Whether {@link UrlMap} changes the URLs in header fields. */
+    public static final RouteKey<Boolean> MAP_URLS =
+            onOrOff("map-urls").byDefault(true).scope(Scope.OWN_ORIGIN);
+
     /** The path for active health checks; empty for none. */
     public static final RouteKey<String> HEALTH =
             string("health", RouteKey::healthPath)

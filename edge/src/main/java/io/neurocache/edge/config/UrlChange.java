@@ -57,6 +57,21 @@ public record UrlChange(String start, String to, boolean keepsRest) {
         return keepsRest ? to + UrlPath.after(start, target) : to;
     }
 
+    /** Returns whether a path has the start that is replaced. */
+    boolean covers(String target) {
+        return keepsRest && ("/" + UrlPath.of(target).literal()).startsWith(start);
+    }
+
+    /** Returns whether the old path follows from the new one. */
+    boolean isReversible() {
+        return keepsRest && to.indexOf('?') < 0;
+    }
+
+    /** Returns the start as it is written in URLs. */
+    String encodedStart() {
+        return UrlPath.escaped(start, '%', " \"#%<>?");
+    }
+
     @Override
     public String toString() {
         return keepsRest ? to + REST : to;

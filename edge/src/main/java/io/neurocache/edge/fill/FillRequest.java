@@ -6,8 +6,10 @@ import io.neurocache.edge.coherence.Cluster;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.ReusePolicy;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
@@ -55,7 +57,9 @@ public record FillRequest(
 
     /** Returns the client that is charged for the fill. */
     Caller caller() {
-        return new Caller(Budget.clientOf(client.visitor().address()), null, isPrefetch());
+        String host = CacheKey.isPage(key()) ? CacheKey.authority(key()) : "";
+        UrlMap urls = UrlMap.of(client.route(), key(), host);
+        return new Caller(Budget.clientOf(client.visitor().address()), null, isPrefetch(), urls);
     }
 
     /** Returns whether an edge has made up the request, this one or a peer. */

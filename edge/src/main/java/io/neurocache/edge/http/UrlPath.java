@@ -308,6 +308,19 @@ public final class UrlPath {
         return result.append(bytes.toString(StandardCharsets.UTF_8)).toString();
     }
 
+    /** Writes the UTF-8 bytes that are reserved or not printable ASCII as a mark and two digits. */
+    public static String escaped(String text, char mark, String reserved) {
+        StringBuilder result = new StringBuilder();
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+            boolean isKept = each >= ' ' && each <= '~' && reserved.indexOf(each) < 0;
+            result.append(
+                    isKept
+                            ? Character.toString(each)
+                            : mark + HexFormat.of().withUpperCase().toHexDigits(each));
+        }
+        return result.toString();
+    }
+
     private static boolean isEncoded(String text, int at) {
         return text.charAt(at) == '%'
                 && at + 2 < text.length()

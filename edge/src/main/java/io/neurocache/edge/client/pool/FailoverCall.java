@@ -7,13 +7,13 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.client.message.OriginRedirect;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.client.message.S3Signer;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.time.Instant;
@@ -83,7 +83,10 @@ final class FailoverCall extends PooledCall {
         if (!isProbe()) {
             stats().responded(nanoTime() - startNanos);
         }
-        return OriginRedirect.corrected(head(), response, address.port());
+        UrlMap urls = caller().urls();
+        return urls == null
+                ? response
+                : response.withFields(urls.toPublic(response.fields(), address, head()));
     }
 
     @Override
@@ -155,13 +158,17 @@ final class FailoverCall extends PooledCall {
     RequestHead addressedHead() {
         S3Access s3 = group.rules().s3();
         boolean isOwn = s3 != null || head().authority().isEmpty();
+        String host = isOwn ? address.authority() : head().authority();
+        UrlMap urls = caller().urls();
         RequestHead addressed =
                 new RequestHead(
                         head().method(),
                         head().scheme(),
-                        isOwn ? address.authority() : head().authority(),
+                        host,
                         address.path() + head().target(),
-                        head().fields());
+                        urls == null
+                                ? head().fields()
+                                : urls.toOrigin(head().fields(), address, host));
         return s3 == null ? addressed : S3Signer.sign(s3, addressed, address.path(), Instant.now());
     }
 

@@ -1,0 +1,314 @@
+package io.neurocache.edge.config;
+
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.http.Authority;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.rules.CacheKey;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the URLs in header fields between the public side of a route and its origin.
+ *
+ * <p>{@link #toPublic} runs before a response is stored, and uses nothing of a shared request but
+ * its key. {@link #toVisitor} runs for each client, and adds what the key leaves out. So the URL of
+ * one visitor never reaches another.
+ *
+ * @param authority the public host and port; empty for an object under /cache/
+ * @param base the public path that precedes those of the route: {@code /cache}, or empty
+ */
+public record UrlMap(Route route, String authority, String base) {
+    private static final List<String> URL_FIELDS =
+            List.of("Location", "Content-Location", "Refresh", "Set-Cookie");
+    private static final Pattern OTHER_SCHEME = Pattern.compile("[^/?#:]*+:|/?\\\\");
+    private static final Pattern ABSOLUTE = Pattern.compile("(?is)(https?:)?//([^/?#]*+)(.*)");
+    private static final Pattern REFRESH =
+            Pattern.compile("(?i)^([\\d.]++[;,\\s]++(?:url\\s*+=\\s*+)?+['\"]?+)([^'\"]*+)");
+    private static final Pattern COOKIE_SCOPE =
+            Pattern.compile("(?i)(;\\s*+(?:path|domain)\\s*+=)([^;]*+)");
+    private static final Pattern RESOURCE_TAG = Pattern.compile("(<)([^<>]*+)");
+
+    /** Returns the map for a request; null if there is no route, or if it maps nothing. */
+    public static @Nullable UrlMap of(@Nullable Route route, String key, String authority) {
+        if (route == null || !route.get(RouteKey.MAP_URLS)) {
+            return null;
+        }
+        boolean isPage = CacheKey.isPage(key);
+        return new UrlMap(route, isPage ? authority : "", isPage ? "" : "/cache");
+    }
+
+    /**
+     * Maps WebDAV's Destination and If (RFC 4918 §10). Removes a Destination that would lead out of
+     * the origin's path or the rewrite, to which the route confines its clients.
+     *
+     * @param host the value of Host in the request to the origin
+     */
+    public Fields toOrigin(Fields request, OriginAddress origin, String host) {
+        if (!request.contains("Destination") && !request.contains("If")) {
+            return request;
+        }
+        boolean isConfined = !origin.path().isEmpty() || route.rewrite() != null;
+        BinaryOperator<String> tag =
+                (start, url) ->
+                        start + Objects.requireNonNullElse(originUrl(url, origin, host), url);
+        Fields.Builder mapped = Fields.builder();
+        request.forEach((name, value) -> {
+            if (name.equalsIgnoreCase("Destination")) {
+                String url = originUrl(value, origin, host);
+                if (url != null || !isConfined) {
+                    mapped.add(name, url == null ? value : url);
+                }
+            } else {
+                mapped.add(
+                        name,
+                        name.equalsIgnoreCase("If") ? replaced(RESOURCE_TAG, value, tag) : value);
+            }
+        });
+        return mapped.build();
+    }
+
+    /** Returns the origin's URL for a public one; null if the route does not lead there. */
+    private @Nullable String originUrl(String url, OriginAddress origin, String host) {
+        Matcher absolute = ABSOLUTE.matcher(url);
+        boolean isAbsolute = absolute.matches();
+        String sent = isAbsolute ? absolute.group(3) : url;
+        String path = sent.startsWith("/") ? UrlPath.withoutDotSegments(sent) : null;
+        UrlChange rewrite = route.rewrite();
+        if (path == null
+                || (isAbsolute && !isSame(absolute.group(2), authority))
+                || (rewrite != null && !rewrite.covers(path))) {
+            return null;
+        }
+        return (isAbsolute ? (origin.tls() ? "https://" : "http://") + host : "")
+                + origin.path()
+                + (rewrite == null ? path : rewrite.apply(path));
+    }
+
+    /**
+     * Maps Location, Content-Location, Refresh, and the Path and Domain of cookies.
+     *
+     * @param request as the origin got it, but without the origin's path
+     */
+    public Fields toPublic(Fields response, OriginAddress origin, RequestHead request) {
+        return mapped(
+                response,
+                url -> publicUrl(url, origin, request),
+                path -> cookiePath(path, origin),
+                origin.host());
+    }
+
+    private String publicUrl(String url, OriginAddress origin, RequestHead request) {
+        Matcher absolute = ABSOLUTE.matcher(url);
+        if (!absolute.matches()) {
+            String path =
+                    url.startsWith("/") && !isPublic(url, origin) ? publicPath(url, origin) : null;
+            return path == null || path.equals(url) ? url : relative(path);
+        }
+        String scheme =
+                Tokens.lower(Objects.requireNonNullElse(absolute.group(1), request.scheme() + ":"));
+        String host = absolute.group(2);
+        String target = absolute.group(3);
+        // The origin may redirect to the same page only to change the scheme.
+        boolean isSamePage = request.isRead() && target.equals(origin.path() + request.target());
+        boolean isHttps = scheme.equals("https:");
+        boolean keepsScheme;
+        String path;
+        if (isSame(host, authority) || hasPortOf(origin, host, isHttps)) {
+            keepsScheme = isHttps || (isSamePage && isSame(host, authority));
+            path = isPublic(target, origin) ? null : publicPath(target, origin);
+            path = path == null ? target : path;
+        } else {
+            keepsScheme = isHttps && (isSamePage || !origin.tls());
+            path = isSame(host, origin.authority()) ? publicPath(target, origin) : null;
+        }
+        if (path == null) {
+            return url;
+        }
+        return authority.isEmpty()
+                ? relative(path)
+                : (keepsScheme ? scheme : request.scheme() + ":") + "//" + authority + path;
+    }
+
+    /** Servers such as nginx combine the host of the request with their own port. */
+    private boolean hasPortOf(OriginAddress origin, String host, boolean isHttps) {
+        String name = HostMap.normalized(authority);
+        return !name.isEmpty()
+                && (host.equalsIgnoreCase(name + ":" + origin.port())
+                        || (host.equalsIgnoreCase(name) && !isHttps && origin.port() == 80));
+    }
+
+    /** Returns whether the origin has added the prefix that the route strips. Many know it. */
+    private boolean isPublic(String path, OriginAddress origin) {
+        UrlChange rewrite = route.rewrite();
+        String own = origin.path() + (rewrite == null ? "/" : rewrite.to());
+        String prefix = base + (rewrite == null ? "/" : rewrite.encodedStart());
+        return prefix.startsWith(own) && !prefix.equals(own) && moved(path, prefix, "") != null;
+    }
+
+    /** Returns the public path, query and fragment for those of the origin; null if it has none. */
+    private @Nullable String publicPath(String target, OriginAddress origin) {
+        String path = moved(target, origin.path() + "/", "/");
+        UrlChange rewrite = route.rewrite();
+        if (path != null && rewrite != null && rewrite.isReversible()) {
+            String before = moved(path, rewrite.to(), rewrite.encodedStart());
+            path = before == null && route.inheritsRewrittenOrigin() ? path : before;
+        }
+        return path == null ? null : base + path;
+    }
+
+    /** Keeps the root, which covers every public path, and which {@code __Host-} requires. */
+    private String cookiePath(String path, OriginAddress origin) {
+        if (path.equals("/") || !path.startsWith("/") || isPublic(path, origin)) {
+            return path;
+        }
+        UrlChange rewrite = route.rewrite();
+        String root = origin.path() + (rewrite == null ? "/" : rewrite.to());
+        String mapped = publicPath(path, origin);
+        if (mapped == null && root.startsWith(path.endsWith("/") ? path : path + "/")) {
+            mapped = publicPath(root, origin);
+        }
+        return mapped == null ? path : mapped;
+    }
+
+    /**
+     * Gives the response to a shared request the host of one visitor, and gives a redirect within
+     * the site the parameters that the key leaves out.
+     *
+     * @param target the visitor's path and query
+     */
+    public Fields toVisitor(int status, Fields response, String key, String target) {
+        String shared = CacheKey.authority(key);
+        Fields own =
+                mapped(
+                        response,
+                        url -> withOwnHost(url, shared),
+                        path -> path,
+                        HostMap.normalized(shared));
+        String location = own.first("Location");
+        if (location == null || status / 100 != 3 || !isWithinSite(location)) {
+            return own;
+        }
+        int end = Tokens.indexOf(location, '#', 0, location.length());
+        String url = location.substring(0, end);
+        Set<String> known = new HashSet<>();
+        parameters(url).forEach(each -> known.add(KeyNormalizer.name(each)));
+        parameters(CacheKey.target(key)).forEach(each -> known.add(KeyNormalizer.name(each)));
+        String ignored =
+                parameters(target).stream()
+                        .filter(each ->
+                                !each.isEmpty() && !known.contains(KeyNormalizer.name(each)))
+                        .collect(Collectors.joining("&"));
+        String mark = url.endsWith("?") ? "" : url.contains("?") ? "&" : "?";
+        return ignored.isEmpty()
+                ? own
+                : own.toBuilder()
+                        .set("Location", url + mark + ignored + location.substring(end))
+                        .build();
+    }
+
+    private String withOwnHost(String url, String shared) {
+        Matcher absolute = ABSOLUTE.matcher(url);
+        return absolute.matches() && isSame(absolute.group(2), shared)
+                ? url.substring(0, absolute.start(2)) + authority + absolute.group(3)
+                : url;
+    }
+
+    /** Other sites must not learn the parameters, and a signature may cover their URLs. */
+    private boolean isWithinSite(String url) {
+        Matcher absolute = ABSOLUTE.matcher(url);
+        if (!absolute.matches()) {
+            return !OTHER_SCHEME.matcher(url).lookingAt();
+        }
+        String host = HostMap.normalized(absolute.group(2));
+        String own = HostMap.normalized(authority);
+        return route.hosts().contains(host)
+                || List.of(own, "www." + own).contains(host)
+                || own.equals("www." + host);
+    }
+
+    private static List<String> parameters(String url) {
+        int mark = url.indexOf('?');
+        return mark < 0 ? List.of() : List.of(url.substring(mark + 1).split("&", -1));
+    }
+
+    /**
+     * Maps the fields of a response that have URLs. Returns the same instance if there are none.
+     *
+     * @param host for which the origin may have set cookies that browsers would reject
+     */
+    private Fields mapped(
+            Fields response, UnaryOperator<String> urls, UnaryOperator<String> paths, String host) {
+        if (URL_FIELDS.stream().noneMatch(response::contains)) {
+            return response;
+        }
+        BinaryOperator<String> scopes = (start, scope) -> cookieScope(start, scope, paths, host);
+        Fields.Builder mapped = Fields.builder();
+        response.forEach((name, value) ->
+                mapped.add(
+                        name,
+                        switch (Tokens.lower(name)) {
+                            case "location", "content-location" -> urls.apply(value);
+                            case "refresh" ->
+                                    replaced(
+                                            REFRESH,
+                                            value,
+                                            (start, url) -> start + urls.apply(url));
+                            case "set-cookie" -> replaced(COOKIE_SCOPE, value, scopes);
+                            default -> value;
+                        }));
+        return mapped.build();
+    }
+
+    /** Returns a cookie's attribute. Without a Domain, the cookie is for the public host. */
+    private String cookieScope(
+            String start, String scope, UnaryOperator<String> paths, String host) {
+        if (Tokens.lower(start).contains("path")) {
+            return start + paths.apply(scope);
+        }
+        String domain = "." + Tokens.lower(scope.trim()).replaceFirst("^\\.", "");
+        boolean isPublic =
+                authority.isEmpty() || ("." + HostMap.normalized(authority)).endsWith(domain);
+        return isPublic || !("." + host).endsWith(domain) ? start + scope : "";
+    }
+
+    /** Replaces each match of a pattern by a function of its two groups. */
+    private static String replaced(Pattern pattern, String text, BinaryOperator<String> change) {
+        return pattern.matcher(text)
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(change.apply(found.group(1), found.group(2))));
+    }
+
+    /** Replaces a prefix, whose last slash may be missing; null if the target does not have it. */
+    private static @Nullable String moved(String target, String from, String to) {
+        if (target.startsWith(from)) {
+            return to + target.substring(from.length());
+        }
+        int end = from.length() - 1;
+        boolean isFolder =
+                from.endsWith("/")
+                        && target.regionMatches(0, from, 0, end)
+                        && (target.length() == end || "?#".indexOf(target.charAt(end)) >= 0);
+        return isFolder ? to + target.substring(end) : null;
+    }
+
+    /** Browsers would take a path that begins with two slashes for another host. */
+    private static String relative(String path) {
+        return path.matches("(?s)/[/\\\\\t].*") ? "/." + path : path;
+    }
+
+    private static boolean isSame(String host, String other) {
+        return !other.isEmpty() && Authority.canonical(host).equals(Authority.canonical(other));
+    }
+}
