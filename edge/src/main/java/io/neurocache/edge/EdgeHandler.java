@@ -344,7 +344,8 @@ final class EdgeHandler implements ExchangeHandler {
 
     private void serve(Exchange exchange, CacheRequest cacheRequest) {
         Route route = cacheRequest.route();
-        if (route != null && !(route.isCached() && isCacheable(exchange))) {
+        if ((route != null && !(route.isCached() && isCacheable(exchange)))
+                || cacheRequest.isPersonal(exchange.request(), exchange.visitor())) {
             cache.forward(exchange, cacheRequest);
         } else {
             cache.serve(exchange, cacheRequest);

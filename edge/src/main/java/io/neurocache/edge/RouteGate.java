@@ -8,7 +8,9 @@ import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.Redirect;
+import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
@@ -54,7 +56,7 @@ final class RouteGate implements AutoCloseable {
         return route.access().isRestricted()
                 || !route.access().rateLimits().isEmpty()
                 || route.redirect() != null
-                || !route.responseFields().names().isEmpty();
+                || route.find(RouteKey.HEADERS) != null;
     }
 
     /**
@@ -68,8 +70,9 @@ final class RouteGate implements AutoCloseable {
             next.run();
             return;
         }
-        if (!route.responseFields().names().isEmpty() && cacheRequest.peer() == null) {
-            exchange.changeResponse(route.responseFields());
+        if (route.find(RouteKey.HEADERS) != null && cacheRequest.peer() == null) {
+            RequestValues values = exchange.visitor().values(exchange.request());
+            exchange.changeResponse(status -> route.responseFields(status).expand(values));
         }
         Redirect redirect = route.redirect();
         admit(

@@ -95,28 +95,39 @@ public record CacheRequest(
     }
 
     private static RequestHead shared(RequestHead request, @Nullable Route route) {
-        RequestHead changed = changed(request, route);
+        RequestHead changed =
+                changed(request, route, route == null ? FieldChanges.NONE : route.requestFields());
         CookieFilter filter =
                 route != null && route.isCached() && request.isRead() ? route.cookieFilter() : null;
         Fields kept = filter == null ? changed.fields() : filter.apply(changed.fields());
         return kept.equals(changed.fields()) ? changed : changed.withFields(kept);
     }
 
-    /** Returns the request with all cookies that the client sent, for a response to it alone. */
+    /** Returns the request with the fields that the client sent, for a response to it alone. */
     CacheRequest unshared(RequestHead sent) {
-        return new CacheRequest(changed(sent, route), key, target, route, fillsAtArrival, peer);
+        return new CacheRequest(
+                changed(sent, route, FieldChanges.NONE), key, target, route, fillsAtArrival, peer);
     }
 
-    private static RequestHead changed(RequestHead request, @Nullable Route route) {
+    private static RequestHead changed(
+            RequestHead request, @Nullable Route route, FieldChanges changes) {
         if (route == null) {
             return request;
         }
-        Fields kept = route.requestFields().without(request.fields());
+        Fields kept = changes.without(request.fields());
         if (!route.access().users().isEmpty()) {
             // The password is for this edge. All users get the same pages.
             kept = PASSWORD.without(kept);
         }
         return kept.equals(request.fields()) ? request : request.withFields(kept);
+    }
+
+    /** Returns whether the route passes the origin a value of the client that the key lacks. */
+    public boolean isPersonal(RequestHead sent, Visitor visitor) {
+        return route != null
+                && peer == null
+                && !route.personalVariables().isEmpty()
+                && visitor.values(sent).hasAny(route.personalVariables());
     }
 
     /** Returns whether an edge with the same route sent the request for one of its own clients. */

@@ -114,10 +114,10 @@ final class Combination {
                         names.stream().filter(name -> !name.pattern().equals("none")).toList());
     }
 
-    /** Returns the changes to responses. For each field, the first rule that names it counts. */
-    FieldChanges responseFields() {
+    /** Returns the changes to responses with a status. The first rule that sets a field counts. */
+    FieldChanges responseFields(int status) {
         return all(RouteKey.HEADERS).reversed().stream()
-                .map(FieldChanges::of)
+                .map(values -> FieldChanges.of(values, status))
                 .reduce(FieldChanges.NONE, FieldChanges::and);
     }
 
@@ -140,7 +140,7 @@ final class Combination {
             } else if (each.match == Match.CERTAIN) {
                 changes = changes.and(FieldChanges.of(values));
             } else {
-                changes = FieldChanges.removing(List.copyOf(values.keySet())).and(changes);
+                changes = FieldChanges.removing(FieldChanges.of(values).names()).and(changes);
             }
         }
         return changes;

@@ -1,19 +1,30 @@
 package io.neurocache.edge.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.Tokens;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Header fields that a route sets or removes.
+ * Header fields that a route sets, adds or removes.
+ *
+ * <p>A rule has them as values by name. An empty value removes the field, and line feeds separate
+ * several values. A plus sign before the name adds to the field. A status and a space before both,
+ * as in {@code 5xx +Link}, restrict the change to these responses.
  *
  * @param names the fields to remove, including those that are set
- * @param added the lines that replace them
+ * @param added the lines to add; {@link Template}s until they are {@linkplain #expand expanded}
  */
 public record FieldChanges(List<String> names, Fields added) {
     public static final FieldChanges NONE = new FieldChanges(List.of(), Fields.EMPTY);
@@ -34,19 +45,71 @@ public record FieldChanges(List<String> names, Fields added) {
                     "via",
                     Tokens.lower(PeerRequestInfo.NAME));
 
+    private static final Pattern LIFETIME =
+            Pattern.compile(
+                    "(?is)\\+?(expires:.*\\d{4}|[\\w-]*(cache|surrogate)-control:.*(max-?age=\"?0*[1-9$]|immutable))");
+
     public FieldChanges {
         names = List.copyOf(names);
     }
 
-    /** Creates changes from the values by name; an empty one removes the field. */
+    /** Creates the changes of a rule that has no statuses. */
     static FieldChanges of(Map<String, String> values) {
         Fields.Builder added = Fields.builder();
-        values.forEach((name, value) -> {
-            if (!value.isEmpty()) {
-                added.add(name, value);
+        values.forEach((name, lines) ->
+                lines.lines().forEach(line -> added.add(name.replaceFirst("^\\+", ""), line)));
+        return new FieldChanges(
+                values.keySet().stream().filter(name -> !name.startsWith("+")).toList(),
+                added.build());
+    }
+
+    /**
+     * Creates the changes of a rule to a response: those for every status, then for its class, then
+     * for itself. A lifetime needs a status to reach an error or a temporary redirect.
+     */
+    static FieldChanges of(Map<String, String> values, int status) {
+        boolean isLasting = status / 100 == 2 || status == 301 || status == 308;
+        FieldChanges changes = NONE;
+        for (String prefix : List.of("", status / 100 + "xx ", status + " ")) {
+            Map<String, String> own = new LinkedHashMap<>();
+            values.forEach((name, value) -> {
+                if (name.startsWith(prefix)
+                        && name.indexOf(' ') + 1 == prefix.length()
+                        && (isLasting || !LIFETIME.matcher(name + ":" + value).lookingAt())) {
+                    own.put(name.substring(prefix.length()), value);
+                }
+            });
+            changes = changes.and(of(own));
+        }
+        return changes;
+    }
+
+    /** Reads the changes of a rule. Only {@code headers} may have statuses. */
+    static Map<String, String> read(Mapping from, String key) {
+        Map<String, String> values = new LinkedHashMap<>();
+        Mapping nested = from.mapping(key, List.of());
+        if (nested == null) {
+            return values;
+        }
+        if (nested.names().isEmpty()) {
+            from.addAtValue(key, key + " must not be empty");
+        }
+        for (String name : from.atMost(key, 100, nested.names())) {
+            if (!key.equals("headers") || !name.matches("\\d.*")) {
+                values.put(
+                        name, String.join("\n", nested.scalars(name, text -> checked(name, text))));
+                continue;
             }
-        });
-        return new FieldChanges(List.copyOf(values.keySet()), added.build());
+            Map<String, String> fields = read(nested, name);
+            for (String status : Tokens.list(name)) {
+                if (!status.matches("(?!206|304)[2-5](xx|\\d\\d)")) {
+                    nested.addAtKey(
+                            name, "a status must be like 404 or 5xx; 206 and 304 count as 200");
+                }
+                fields.forEach((field, value) -> values.put(status + " " + field, value));
+            }
+        }
+        return Collections.unmodifiableMap(values);
     }
 
     static FieldChanges removing(List<String> names) {
@@ -58,7 +121,13 @@ public record FieldChanges(List<String> names, Fields added) {
      *
      * @throws IllegalArgumentException when it may not do so
      */
-    static String checked(String name, String value) {
+    private static String checked(String key, String value) {
+        String name = key.replaceFirst("^\\+", "");
+        Check.argument(
+                name.matches("\\w.*") && (name.equals(key) || !value.isEmpty()),
+                "must be NAME: VALUE to set a field, +NAME: VALUE to add one, or NAME: \"\" to"
+                        + " remove it");
+        Template.variables(value).forEach(RequestValues::check);
         if (!Tokens.isToken(name)
                 || HopByHop.isHopByHop(name)
                 || FIXED.contains(Tokens.lower(name))) {
@@ -74,6 +143,51 @@ public record FieldChanges(List<String> names, Fields added) {
     public FieldChanges and(FieldChanges next) {
         List<String> all = Stream.concat(names.stream(), next.names.stream()).distinct().toList();
         return new FieldChanges(all, next.apply(added));
+    }
+
+    /** Returns the changes for one request. A line without a value is left out. */
+    public FieldChanges expand(RequestValues values) {
+        Fields.Builder lines = Fields.builder(added.count());
+        added.forEach((name, text) -> {
+            String value =
+                    text.contains("$") ? Tokens.trim(Template.expand(text, values::get)) : text;
+            if (!value.isEmpty()) {
+                lines.add(name, value);
+            }
+        });
+        return new FieldChanges(names, lines.build());
+    }
+
+    /** Returns the variables of the lines with some names. */
+    Stream<String> variables(Predicate<String> isNamed) {
+        return IntStream.range(0, added.count())
+                .filter(index -> isNamed.test(added.name(index)))
+                .mapToObj(added::value)
+                .flatMap(text -> Template.variables(text).stream());
+    }
+
+    /** Returns whether a response varies by a field that has the client's address, for example. */
+    public boolean isForOneClient(Fields response) {
+        return variables(name -> Tokens.has(response, "Vary", name))
+                .anyMatch(RequestValues::isOfClient);
+    }
+
+    /** Returns the lines of a request after the changes, with one line for each added field. */
+    public Fields applyToRequest(Fields fields) {
+        Fields changed = without(fields);
+        for (int index = 0; index < added.count(); index++) {
+            String name = added.name(index);
+            List<String> values = new ArrayList<>(changed.all(name));
+            values.add(added.value(index));
+            changed =
+                    changed.toBuilder()
+                            .set(
+                                    name,
+                                    String.join(
+                                            name.equalsIgnoreCase("Cookie") ? "; " : ", ", values))
+                            .build();
+        }
+        return changed;
     }
 
     /** Returns the lines whose fields are neither removed nor set; the same instance if all are. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,9 @@ public final class Route {
     private final KeyNormalizer keyNormalizer;
     private final FieldChanges requestFields;
     private final @Nullable CookieFilter cookieFilter;
-    private final FieldChanges responseFields;
+    private final Combination rules;
+    private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
+    private final List<String> personalVariables;
     private final boolean isConditional;
     private final long identity;
 
@@ -121,7 +124,9 @@ public final class Route {
                         get(RouteKey.SHARE_HOSTS));
         requestFields = rules.requestFields();
         cookieFilter = rules.cookieFilter();
-        responseFields = rules.responseFields();
+        this.rules = rules;
+        personalVariables =
+                requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
         identity = newIdentity(distinctions, hosts);
@@ -309,9 +314,17 @@ public final class Route {
         return cookieFilter;
     }
 
-    /** Returns the changes to responses on their way to the client, after they are stored. */
-    public FieldChanges responseFields() {
-        return responseFields;
+    /** Returns the variables in {@link #requestFields} whose values make a response personal. */
+    public List<String> personalVariables() {
+        return personalVariables;
+    }
+
+    /** Returns the changes to a response on its way to the client, after it is stored. */
+    public FieldChanges responseFields(int status) {
+        // Clients merge the fields of these two into those of a 200.
+        int own = status == 206 || status == 304 ? 200 : status;
+        FieldChanges known = responseFields.get(own);
+        return known == null ? responseFields.computeIfAbsent(own, rules::responseFields) : known;
     }
 
     /** Returns whether other requests with the same cache key may have another route. */

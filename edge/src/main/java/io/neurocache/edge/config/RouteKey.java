@@ -54,14 +54,17 @@ public final class RouteKey<T> {
     public static final RouteKey<Redirect> REDIRECT =
             new RouteKey<>(
                     "redirect",
-                    (from, key, path) -> from.string(key, to -> Redirect.parse(path, to)));
+                    (from, key, path) ->
+                            from.string(key, to -> Redirect.parse(path, Template.literal(to))));
 
     /** How the path changes on its way to the origin. */
     public static final RouteKey<UrlChange> REWRITE =
             new RouteKey<UrlChange>(
                             "rewrite",
                             (from, key, path) ->
-                                    from.string(key, to -> UrlChange.ofRewrite(path, to)))
+                                    from.string(
+                                            key,
+                                            to -> UrlChange.ofRewrite(path, Template.literal(to))))
                     .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
                     .scope(Scope.OWN_ORIGIN);
 
@@ -264,15 +267,13 @@ public final class RouteKey<T> {
 
     // ---- Header fields and metrics.
 
-    /** The values of response fields by name; an empty one removes the field. */
+    /** The {@linkplain FieldChanges changes} to the fields of responses. */
     public static final RouteKey<Map<String, String>> HEADERS =
-            map("headers", 100, FieldChanges::checked)
-                    .shownAs(RouteKey::withoutCookies)
-                    .addingUp(Match.LITERAL);
+            fields("headers").shownAs(RouteKey::withoutCookies).addingUp(Match.LITERAL);
 
     /** The same for requests to the origin. {@link Combination} says where the values apply. */
     public static final RouteKey<Map<String, String>> REQUEST_HEADERS =
-            map("request-headers", 100, FieldChanges::checked)
+            fields("request-headers")
                     .shownAs(fields -> String.join(", ", fields.keySet()))
                     .addingUp(Match.POSSIBLE);
 
@@ -432,6 +433,10 @@ public final class RouteKey<T> {
         return new RouteKey<>(name, (from, key, _) -> entries(from, key, max, parser));
     }
 
+    private static RouteKey<Map<String, String>> fields(String name) {
+        return new RouteKey<>(name, (from, key, _) -> FieldChanges.read(from, key));
+    }
+
     // ---- Parsers.
 
     /** Reads a nested mapping. The parser gets each name and value. */
@@ -482,7 +487,7 @@ public final class RouteKey<T> {
         Check.argument(
                 text.matches("/[!-~&&[^#]]*"),
                 "must be a path of visible ASCII characters, such as /ping");
-        return text;
+        return Template.literal(text);
     }
 
     private static String metricName(String text) {
@@ -503,7 +508,9 @@ public final class RouteKey<T> {
     private static String withoutCookies(Map<String, String> fields) {
         Map<String, String> shown = new LinkedHashMap<>(fields);
         shown.replaceAll((name, value) ->
-                name.equalsIgnoreCase("Set-Cookie") && !value.isEmpty() ? "***" : value);
+                Tokens.lower(name).endsWith("set-cookie") && !value.isEmpty()
+                        ? "***"
+                        : value.replace("\n", ", "));
         return text(shown);
     }
 

@@ -19,9 +19,12 @@ public record UrlChange(String start, String to, boolean keepsRest) {
      * Creates the change for a route. {@code **} at the end of the new path is replaced by what the
      * {@code **} at the end of the route's path matched, and for the query.
      *
-     * @throws IllegalArgumentException when the path has other wildcards
+     * @throws IllegalArgumentException when either path has other wildcards
      */
     public static UrlChange of(Glob path, String to) {
+        if (!to.matches("[^*{}\\\\]*(\\*\\*)?")) {
+            throw new IllegalArgumentException("the only wildcard is ** at the end, as in /new/**");
+        }
         if (!to.endsWith(REST)) {
             return new UrlChange("", to, false);
         }

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,7 @@ public interface Exchange {
     /**
      * Changes the fields of the final response, whichever part creates it. Does nothing by default.
      */
-    default void changeResponse(FieldChanges changes) {}
+    default void changeResponse(IntFunction<FieldChanges> byStatus) {}
 
     /** Sets the route, if any, and the cache key in the {@link RequestRecord}. */
     default void routed(@Nullable Route route, String key) {}

@@ -2,6 +2,7 @@ package io.neurocache.edge.exchange;
 
 import io.netty.util.NetUtil;
 import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param proxies the trusted proxies between the client and the cluster, the client's first
  * @param scheme that the client used: {@code http} or {@code https}
  * @param version the HTTP version in which the request reached the cluster
- * @param certifiedHost the host, without a port, for which the client has shown a certificate;
- *     empty if it has not
+ * @param certificate that the client has shown
  * @param id a random number that identifies the request; 0 if no client has sent it
  */
 public record Visitor(
@@ -37,8 +37,9 @@ public record Visitor(
         List<InetAddress> proxies,
         String scheme,
         HttpVersion version,
-        String certifiedHost,
-        long id) {
+        ClientCertificate certificate,
+        long id)
+        implements RequestValues.Client {
     /** Limits the work for a request, and the field that it sends to peers and origins. */
     private static final int MAX_PROXIES = 16;
 
@@ -55,7 +56,7 @@ public record Visitor(
             String scheme,
             HttpVersion version,
             String certifiedHost) {
-        this(address, proxies, scheme, version, certifiedHost, 0);
+        this(address, proxies, scheme, version, new ClientCertificate(certifiedHost, Map.of()), 0);
     }
 
     /** Returns the visitor of a request that no client has sent, such as a prefetch. */
@@ -92,7 +93,7 @@ public record Visitor(
                 proxies,
                 scheme,
                 version,
-                text(members, "certified"),
+                new ClientCertificate(text(members, "certified"), Map.of()),
                 id.length() == 2 * Long.BYTES && id.chars().allMatch(HexFormat::isHexDigit)
                         ? HexFormat.fromHexDigitsToLong(id)
                         : 0);
@@ -105,10 +106,12 @@ public record Visitor(
     /** Returns the members of {@code NeuroCache-Peer} that describe this visitor. */
     public String toPeer() {
         return "for=\"%s\", scheme=\"%s\", version=\"%s\", certified=\"%s\", id=\"%s\""
-                .formatted(forwardedFor(), scheme, version.number(), certifiedHost, requestId());
+                .formatted(
+                        forwardedFor(), scheme, version.number(), certificate.host(), requestId());
     }
 
     /** Returns the ID in error pages and the access log: 16 hex digits, or empty without one. */
+    @Override
     public String requestId() {
         return id == 0 ? "" : HexFormat.of().toHexDigits(id);
     }
@@ -136,7 +139,7 @@ public record Visitor(
         List<String> schemes = Tokens.list(request, "X-Forwarded-Proto");
         String last = schemes.isEmpty() ? "" : Tokens.lower(schemes.getLast());
         String used = last.equals("https") || last.equals("http") ? last : scheme;
-        return new Visitor(client, passed, used, version, certifiedHost, id);
+        return new Visitor(client, passed, used, version, certificate, id);
     }
 
     /** Parses an address with an optional port, which some proxies add; null if it is neither. */
@@ -152,6 +155,7 @@ public record Visitor(
     }
 
     /** Returns the value of X-Forwarded-For; empty if no client has sent the request. */
+    @Override
     public String forwardedFor() {
         if (address.equals(NO_ADDRESS) && proxies.isEmpty()) {
             return "";
@@ -171,6 +175,16 @@ public record Visitor(
      * certificates of another host may be for other clients.
      */
     public boolean isCertifiedFor(String authority) {
-        return !certifiedHost.isEmpty() && certifiedHost.equals(HostMap.normalized(authority));
+        return !certificate.host().isEmpty()
+                && certificate.host().equals(HostMap.normalized(authority));
+    }
+
+    /** Returns the values of one of its requests, including those that are personal. */
+    public RequestValues values(RequestHead sent) {
+        return new RequestValues(
+                new RequestHead(
+                        sent.method(), scheme, sent.authority(), sent.target(), sent.fields()),
+                this,
+                isCertifiedFor(sent.authority()) ? certificate.values() : Map.of());
     }
 }

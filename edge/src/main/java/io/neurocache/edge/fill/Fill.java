@@ -444,6 +444,7 @@ final class Fill implements OriginListener {
         long now = Math.max(startMillis, shared.clock().millis());
         ResponseTimes responseTimes = new ResponseTimes(startMillis, now);
         Validation stale = validation;
+        Route route = request.client().route();
         PeerResponseInfo peer = peerInfo();
         if (peer != null) {
             shared.counters().peerFills.increment();
@@ -464,6 +465,8 @@ final class Fill implements OriginListener {
             }
         } else if (stale != null && stale.canReplace(head.status())) {
             close(() -> delivery.serveStale(head.status()));
+        } else if (route != null && route.requestFields().isForOneClient(head.fields())) {
+            relay(head, bodyLength, Storability.Reason.VARY);
         } else {
             switch (Storability.decide(
                     request.head(), head, responseTimes, request.storePolicy())) {

@@ -21,6 +21,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.server.codec.FieldBlockReader;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,7 +89,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private Outcome source;
     private @Nullable MissReason missReason;
     private @Nullable Route route;
-    private @Nullable FieldChanges fieldChanges;
+    private @Nullable IntFunction<FieldChanges> fieldChanges;
     private String upstream = "";
     private String key = "";
     private long freshMillis;
@@ -225,13 +226,13 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
-    public final void changeResponse(FieldChanges changes) {
-        fieldChanges = changes;
+    public final void changeResponse(IntFunction<FieldChanges> byStatus) {
+        fieldChanges = byStatus;
     }
 
     @Override
     public final void respond(ResponseHead head, ByteBuf storedFields, boolean bodyFollows) {
-        FieldChanges changes = fieldChanges;
+        FieldChanges changes = fieldChanges == null ? null : fieldChanges.apply(head.status());
         if (changes == null) {
             respondUnchanged(head, storedFields, bodyFollows);
         } else {

@@ -95,9 +95,7 @@ final class ServerContext {
      */
     @Nullable String altSvc(Channel connection) {
         String value = altSvc;
-        return value == null || ServerNameHandler.certifiedHost(connection).isEmpty()
-                ? value
-                : null;
+        return value == null || !connection.hasAttr(ServerNameHandler.CERTIFIED) ? value : null;
     }
 
     void advertiseHttp3(int port) {
@@ -129,13 +127,13 @@ final class ServerContext {
             InetSocketAddress remoteAddress,
             RequestHead request,
             HttpVersion protocol) {
-        String certified = ServerNameHandler.certifiedHost(connection);
+
         return new Visitor(
                 remoteAddress.getAddress(),
                 List.of(),
                 request.scheme(),
                 protocol,
-                certified,
+                ServerNameHandler.certificate(connection),
                 ThreadLocalRandom.current().nextLong());
     }
 

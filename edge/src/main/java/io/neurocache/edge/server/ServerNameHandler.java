@@ -16,10 +16,15 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.exchange.ClientCertificate;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.tls.AcmeCertificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +47,8 @@ final class ServerNameHandler extends SniHandler {
                     Unpooled.copiedBuffer((char) ACME_TLS.length() + ACME_TLS, US_ASCII)
                             .asReadOnly());
 
-    /** The host for which the client of a connection has shown a certificate. */
-    private static final AttributeKey<String> CERTIFIED =
+    /** The certificate that the client of a connection has shown. */
+    static final AttributeKey<ClientCertificate> CERTIFIED =
             AttributeKey.valueOf(ServerNameHandler.class, "certified");
 
     private final ServerContext serverContext;
@@ -63,9 +68,25 @@ final class ServerNameHandler extends SniHandler {
         this.guard = guard;
     }
 
-    /** Returns the host for which the client has shown a certificate; empty if it has not. */
-    static String certifiedHost(Channel connection) {
-        return connection.hasAttr(CERTIFIED) ? connection.attr(CERTIFIED).get() : "";
+    /** Returns the certificate that the client has shown. The handshake must be complete. */
+    static ClientCertificate certificate(Channel connection) {
+        ClientCertificate known =
+                connection.hasAttr(CERTIFIED)
+                        ? connection.attr(CERTIFIED).get()
+                        : ClientCertificate.NONE;
+        if (known.host().isEmpty() || !known.values().isEmpty()) {
+            return known;
+        }
+        SSLSession session = connection.pipeline().get(SslHandler.class).engine().getSession();
+        try {
+            known =
+                    ClientCertificate.of(
+                            known.host(), (X509Certificate) session.getPeerCertificates()[0]);
+        } catch (GeneralSecurityException | SSLPeerUnverifiedException e) {
+            throw new IllegalStateException("cannot read the verified certificate of a client", e);
+        }
+        connection.attr(CERTIFIED).set(known);
+        return known;
     }
 
     @Override
@@ -110,7 +131,9 @@ final class ServerNameHandler extends SniHandler {
         if (context != null) {
             if (name != null && !isChallenge && contexts.needsClientCertificate(name)) {
                 // No request arrives before the handshake has succeeded.
-                ctx.channel().attr(CERTIFIED).set(HostMap.normalized(name));
+                ctx.channel()
+                        .attr(CERTIFIED)
+                        .set(new ClientCertificate(HostMap.normalized(name), Map.of()));
             }
             super.replaceHandler(ctx, name, context);
             return;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an upstream may learn of a request.
  *
- * @param head the request of the client, without the fields that its route sets or removes
+ * @param head the request of the client; if the response may be shared, without the fields that its
+ *     route sets or removes
  * @param key its cache key
  * @param target the path and query to request from the origin if the response is for one client
  * @param route its route, which changes what the origin gets; null if no route matches

@@ -1,5 +1,6 @@
 package io.neurocache.edge.upstream;
 
+import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.http.Fields;
@@ -13,6 +14,7 @@ import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Conditional;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,11 +62,17 @@ public final class UpstreamRequestBuilder {
         Fields shared = UpstreamFields.forSharedResponse(client.head().fields());
         Fields kept = asInHttp3(UpstreamFields.forPassThrough(shared, changed(client)));
         String key = client.key();
-        RequestHead whole =
+        RequestHead ofKey =
                 CacheKey.isPage(key)
-                        ? toOrigin(
-                                client, "GET", CacheKey.authority(key), CacheKey.target(key), kept)
-                        : toOrigin(client, "GET", "", client.target(), kept);
+                        ? new RequestHead(
+                                "GET",
+                                CacheKey.scheme(key),
+                                CacheKey.authority(key),
+                                CacheKey.target(key),
+                                Fields.EMPTY)
+                        : new RequestHead("GET", "", "", client.target(), Fields.EMPTY);
+        RequestHead whole =
+                toOrigin(client, new RequestValues(ofKey, client.visitor(), Map.of()), kept);
         return stored == null ? whole : Conditional.validationRequest(whole, stored);
     }
 
@@ -96,6 +104,18 @@ public final class UpstreamRequestBuilder {
         }
         Fields.Builder fields = toOrigin.fields().toBuilder().remove("Via");
         request.fields().all("Via").forEach(line -> fields.add("Via", line));
+        if (route != null) {
+            // The peer adds to these fields itself.
+            route.requestFields()
+                    .added()
+                    .forEach((name, _) -> {
+                        if (!route.requestFields().names().contains(name)) {
+                            String own = UpstreamFields.sharedValue(request.fields(), name);
+                            fields.remove(name)
+                                    .addAll(own == null ? Fields.EMPTY : Fields.of(name, own));
+                        }
+                    });
+        }
         fields.set(PeerRequestInfo.NAME, client.visitor().toPeer());
         String key = client.key();
         return CacheKey.isPage(key)
@@ -122,7 +142,14 @@ public final class UpstreamRequestBuilder {
             fields =
                     fields.toBuilder().set("If-Match", CompressionRules.ofOrigin(required)).build();
         }
-        return toOrigin(client, request.method(), request.authority(), client.target(), fields);
+        RequestHead sent =
+                new RequestHead(
+                        request.method(),
+                        request.scheme(),
+                        request.authority(),
+                        client.target(),
+                        request.fields());
+        return toOrigin(client, client.visitor().values(sent), fields);
     }
 
     /** Returns the fields that the route sets or removes. No client may send their look-alikes. */
@@ -131,8 +158,9 @@ public final class UpstreamRequestBuilder {
         return route == null ? List.of() : route.requestFields().names();
     }
 
-    private RequestHead toOrigin(
-            ClientRequest client, String method, String site, String target, Fields kept) {
+    private RequestHead toOrigin(ClientRequest client, RequestValues values, Fields kept) {
+        String site = values.request().authority();
+        String target = values.request().target();
         String via = client.visitor().version().number() + " " + pseudonym.get();
         Fields.Builder fields =
                 SessionCookie.removeFrom(kept).toBuilder()
@@ -159,11 +187,13 @@ public final class UpstreamRequestBuilder {
             authority = route == null || route.preserveHost() ? site : "";
         }
         return new RequestHead(
-                method,
+                values.request().method(),
                 scheme,
                 authority,
                 rewrite == null ? target : rewrite.apply(target),
-                route == null ? fields.build() : route.requestFields().apply(fields.build()));
+                route == null
+                        ? fields.build()
+                        : route.requestFields().expand(values).applyToRequest(fields.build()));
     }
 
     private static String appended(Fields fields, String name, String value) {

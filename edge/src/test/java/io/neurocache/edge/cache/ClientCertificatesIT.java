@@ -12,10 +12,12 @@ import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Listener.Scheme;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.Site;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
@@ -24,15 +26,21 @@ import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.ServerCertificate;
 import io.neurocache.edge.tls.ServerCertificates;
 import io.neurocache.edge.tls.TestClients;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.MessageDigest;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManager;
@@ -60,6 +68,7 @@ class ClientCertificatesIT {
     private EdgeRig rig;
     private int port;
     private ServerCertificate client;
+    private ServerCertificates certificates;
 
     @BeforeEach
     void start() throws Exception {
@@ -77,16 +86,13 @@ class ClientCertificatesIT {
                 new HostMap<>(Map.of(OPEN, List.of(), PRIVATE, client.chain()));
         Listener https =
                 new Listener(new HostPort("127.0.0.1", 0), Scheme.HTTPS, 0, List.of(), true);
+        certificates =
+                new ServerCertificates(
+                        certificate,
+                        new HostMap<>(Map.of(OPEN, certificate, PRIVATE, certificate)),
+                        authorities);
         List<String> bound =
-                rig.edge()
-                        .listenForSites(
-                                List.of(https),
-                                new ServerCertificates(
-                                        certificate,
-                                        new HostMap<>(
-                                                Map.of(OPEN, certificate, PRIVATE, certificate)),
-                                        authorities),
-                                ChallengeSource.NONE);
+                rig.edge().listenForSites(List.of(https), certificates, ChallengeSource.NONE);
         port = URI.create(bound.getFirst()).getPort();
     }
 
@@ -145,6 +151,48 @@ class ClientCertificatesIT {
 
         String open = get(without(), OPEN, OPEN);
         assertTrue(open.endsWith("page") && open.contains("Alt-Svc"), open);
+    }
+
+    @Test
+    void theOriginLearnsTheCertificateAlsoInAResumedSession() throws Exception {
+        Rule route =
+                Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.TTL, Duration.ofHours(1))
+                        .with(
+                                RouteKey.REQUEST_HEADERS,
+                                Map.of(
+                                        "X-Who",
+                                        "$ssl_client_verify $ssl_client_s_dn"
+                                                + " $ssl_client_fingerprint",
+                                        "X-Cert",
+                                        "$ssl_client_escaped_cert"));
+        Site site = new Site(List.of(PRIVATE, OPEN), false, List.of(route));
+        rig.edge()
+                .replace(
+                        new Routes(
+                                new HostMap<>(Map.of(PRIVATE, site, OPEN, site)),
+                                List.of(),
+                                List.of()),
+                        certificates);
+        SSLContext context = with(client);
+        get(context, PRIVATE, PRIVATE);
+        get(context, PRIVATE, PRIVATE);
+        get(context, PRIVATE, OPEN);
+
+        assertEquals(3, origin.requests().size());
+        byte[] digest = MessageDigest.getInstance("SHA-1").digest(client.leaf().getEncoded());
+        for (Conversation.Request request : origin.requests().subList(0, 2)) {
+            assertEquals(
+                    "SUCCESS CN=partner " + HexFormat.of().formatHex(digest),
+                    request.field("X-Who"));
+            byte[] pem =
+                    URLDecoder.decode(request.field("X-Cert"), ISO_8859_1).getBytes(ISO_8859_1);
+            assertEquals(
+                    client.leaf(),
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificate(new ByteArrayInputStream(pem)));
+        }
+        assertEquals("NONE", origin.requests().getLast().field("X-Who"), "it is for another host");
     }
 
     @Test

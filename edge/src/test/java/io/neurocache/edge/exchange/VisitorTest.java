@@ -11,6 +11,7 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.PeerRequestInfo;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,7 @@ class VisitorTest {
                         List.of(),
                         "http",
                         HttpVersion.HTTP_3,
-                        "example.com",
+                        new ClientCertificate("example.com", Map.of()),
                         -2);
         return connected.resolve(
                 Fields.of("X-Forwarded-For", reported, "X-Forwarded-Proto", "https"), ROUTES);

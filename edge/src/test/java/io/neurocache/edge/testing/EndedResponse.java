@@ -1,6 +1,7 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.exchange.ClientCertificate;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.exchange.RequestRecord;
@@ -37,7 +38,7 @@ public record EndedResponse(
                         List.of(),
                         "https",
                         HttpVersion.HTTP_2,
-                        "",
+                        ClientCertificate.NONE,
                         0xab),
                 200,
                 2326,

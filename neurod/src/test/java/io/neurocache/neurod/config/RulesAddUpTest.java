@@ -101,7 +101,7 @@ final class RulesAddUpTest {
         assertFalse(route.access().permits(STRANGER));
         assertFalse(route.isCached());
         assertEquals("admin", route.origins().getFirst().host());
-        assertEquals(Fields.of("X-B", "site", "X-A", "file"), route.responseFields().added());
+        assertEquals(Fields.of("X-B", "site", "X-A", "file"), route.responseFields(200).added());
         assertEquals(3600, route(routes, "/admin/users.csv").storePolicy().ttlSeconds());
         assertFalse(route(routes, "/admin/users.csv").mayPrefetch());
     }
@@ -236,6 +236,40 @@ final class RulesAddUpTest {
 
         Route route = routes.match("", UrlPath.of("private/a"), request("/cache/private/a"));
         assertFalse(Objects.requireNonNull(route).access().permits(STRANGER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, max-age=9, '</s>, </a>, </b>'",
+        "206, max-age=9, '</s>, </a>, </b>'",
+        "304, max-age=9, '</s>, </a>, </b>'",
+        "301, max-age=9, </r>",
+        "302, no-store, </r>",
+        "403, no-store, '</s>, </a>, </b>'",
+        "404, max-age=1, '</s>, </a>, </b>'",
+        "502, no-cache, '</s>, </a>, </b>'",
+        "503, max-age=1, '</s>, </a>, </b>'"
+    })
+    void fieldsDependOnTheStatus(int status, String cacheControl, String links) throws Exception {
+        Routes routes =
+                site(
+                        "headers: { Cache-Control: no-store, Link: </s> }",
+                        """
+                        { path: /a, headers: {
+                          "404, 503": { Cache-Control: max-age=1 }, 5xx: { Cache-Control: no-cache },
+                          3xx: { Link: </r> }, Cache-Control: max-age=9, +Link: [</a>, </b>] } }
+                        """);
+
+        Fields sent = route(routes, "/a").responseFields(status).apply(Fields.of("Link", "</o>"));
+        assertEquals(cacheControl, sent.combined("Cache-Control"));
+        assertEquals(links, sent.combined("Link"));
+    }
+
+    @Test
+    void twoDollarSignsAreOne() throws Exception {
+        Route route = route(site("rewrite: /$$metadata"), "/a");
+
+        assertEquals("/$metadata", Objects.requireNonNull(route.rewrite()).apply("/a"));
     }
 
     @Test

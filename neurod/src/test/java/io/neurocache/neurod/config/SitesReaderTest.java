@@ -487,8 +487,8 @@ final class SitesReaderTest {
         assertEquals(List.of(), api.access().users());
         assertEquals(page.access().rateLimits(), api.access().rateLimits());
         assertEquals(page.access().deny(), api.access().deny());
-        assertEquals(Fields.of("X-A", "2", "X-B", "off"), api.responseFields().added());
-        assertEquals(List.of("X-A", "Server", "X-B"), api.responseFields().names());
+        assertEquals(Fields.of("X-A", "2", "X-B", "off"), api.responseFields(200).added());
+        assertEquals(List.of("X-A", "Server", "X-B"), api.responseFields(200).names());
         Redirect old = match(routes, "a", "old/x").redirect();
         assertEquals(new Redirect(301, new UrlChange("/old/", "/new/", true)), old);
         Redirect www = match(routes, "www.a", "x").redirect();
@@ -505,6 +505,22 @@ final class SitesReaderTest {
                 "headers: { Content-Length: 1 }|Content-Length \"1\": a route cannot change this"
                         + " field",
                 "headers: { Connection: close }|a route cannot change this field",
+                "headers: { X-A: $nope }|unknown variable; write $$ for a dollar sign, or use"
+                        + " $args,",
+                "request-headers: { X-A: [a, $1] }|unknown variable",
+                "request-headers: { 404: { X-A: b } }|must be a single value",
+                "headers: { 404: no-store }|404 must be a mapping",
+                "headers: { 304: { X-A: b } }|a status must be like 404 or 5xx",
+                "headers: { -Server: a }|+NAME: VALUE to add one",
+                "headers: { +Server: '' }|+NAME: VALUE to add one",
+                "headers: { +Content-Length: 1 }|a route cannot change this field",
+                "rewrite: /x/$1|this key takes no variables",
+                "health: /$host|this key takes no variables",
+                "rewrite: /x/*|the only wildcard is ** at the end",
+                "rewrite: /x/**/y|the only wildcard is ** at the end",
+                "routes: [{ path: /a, redirect: 'https://b{uri}' }]|the only wildcard is **",
+                "routes: [{ path: /a, redirect: https://$host/ }]|this key takes no variables",
+                "routes: [{ path: /a, origin: http://$host }]|origin",
                 "ttl: { 99: 1s }|the key must be a status, such as 404 or 3xx",
                 "redirect: new.example|must be a path or URL",
                 "redirect: /a 200|the status must be 301, 302, 303, 307 or 308",

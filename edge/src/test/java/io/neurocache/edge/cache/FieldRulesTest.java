@@ -1,0 +1,138 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.config.KeyNormalizer.Parameters;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Values of the request in {@code headers} and {@code request-headers}. */
+class FieldRulesTest {
+    @TempDir Path folder;
+    private VirtualEdge rig;
+
+    /** Responds with the value of X-A. */
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) -> {
+                        String body = String.valueOf(request.field("X-A"));
+                        with.send(
+                                "HTTP/1.1 "
+                                        + (request.target().equals("/missing") ? 404 : 200)
+                                        + " X\r\nCache-Control: max-age=60\r\nLink: </o>\r\n"
+                                        + (request.target().equals("/varies")
+                                                ? "Vary: x-a\r\n"
+                                                : "")
+                                        + "Content-Length: "
+                                        + body.length()
+                                        + "\r\n\r\n"
+                                        + body);
+                    }));
+
+    private void start(RouteKey<Map<String, String>> key, Map<String, String> fields)
+            throws Exception {
+        Rule rule =
+                Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.IGNORE_QUERY, List.of(Parameters.parse("utm")))
+                        .with(key, fields);
+        rig = VirtualEdge.start(folder, new Routes(List.of(rule)));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        rig.close();
+        origin.close();
+    }
+
+    private String body(String method, String target, String... fields) throws Exception {
+        String response = rig.ask(method, "a:81", target, fields);
+        return response.substring(response.indexOf("\r\n\r\n") + 4);
+    }
+
+    @Test
+    void aSharedRequestHasTheUrlOfItsKey() throws Exception {
+        start(
+                RouteKey.REQUEST_HEADERS,
+                Map.of(
+                        "X-A",
+                        "$request_method $scheme://$http_host$request_uri $host $server_port $uri"
+                                + " $args $arg_utm|$arg_b $$host"));
+
+        assertEquals(
+                "GET http://a:81/%0d%0a?b=$uri a 81 /%0d%0a b=$uri |$uri $host",
+                body("GET", "/%0d%0a?utm=x&b=$uri"));
+        assertEquals("POST http://a:81/p?utm=x a 81 /p utm=x x| $host", body("POST", "/p?utm=x"));
+    }
+
+    @Test
+    void aValueOfOneClientBypassesTheCache() throws Exception {
+        start(RouteKey.REQUEST_HEADERS, Map.of("X-A", "$http_x_user$cookie_id", "X-User", ""));
+
+        assertEquals("eve", body("GET", "/p", "X-User: eve"));
+        assertEquals("null", body("GET", "/p", "Cookie: _ga=1", "X_User: eve"));
+        assertEquals("7", body("GET", "/p", "Cookie: uid=1; id=7"));
+        assertEquals("null", body("GET", "/p"));
+        assertEquals(3, origin.requests().size());
+        assertNull(origin.requests().getFirst().field("X-User"));
+        assertEquals("null", body("GET", "/cache/p", "X-User: eve"));
+    }
+
+    @Test
+    void aResponseThatVariesByTheAddressIsNotShared() throws Exception {
+        start(RouteKey.REQUEST_HEADERS, Map.of("X-A", "$remote_addr $server_protocol"));
+
+        for (String target : List.of("/p", "/p", "/varies", "/varies")) {
+            assertEquals("127.0.0.1 HTTP/1.1", body("GET", target, "X-A: forged"));
+        }
+        assertEquals(3, origin.requests().size());
+    }
+
+    @Test
+    void anAddedValueJoinsThatOfTheClient() throws Exception {
+        start(RouteKey.REQUEST_HEADERS, Map.of("+X-A", "edge", "+Cookie", "b=2"));
+
+        assertEquals("own, edge", body("GET", "/varies", "X-A: own", "Cookie: a=1"));
+        assertEquals("edge", body("GET", "/varies"));
+        assertEquals("a=1; b=2", origin.requests().getFirst().field("Cookie"));
+    }
+
+    @Test
+    void eachResponseHasTheValuesOfItsOwnRequest() throws Exception {
+        start(
+                RouteKey.HEADERS,
+                Map.of(
+                        "+Link",
+                        "<$http_origin>",
+                        "X-Id",
+                        "$request_id",
+                        "Cache-Control",
+                        "max-age=999"));
+
+        for (String from : List.of("first", "second")) {
+            String response = rig.ask("GET", "a", "/p", "Origin: " + from);
+            assertTrue(response.contains("Link: </o>\r\n"), response);
+            assertTrue(response.contains("Link: <" + from + ">\r\n"), response);
+            assertTrue(response.matches("(?s).*X-Id: \\p{XDigit}{16}\r\n.*"), response);
+            assertTrue(response.contains("max-age=999"), response);
+        }
+        assertEquals(1, origin.requests().size());
+        String missing = rig.ask("GET", "a", "/missing");
+        assertTrue(missing.contains("max-age=60") && missing.contains("X-Id"), missing);
+        assertFalse(missing.contains("max-age=999"), missing);
+    }
+}
