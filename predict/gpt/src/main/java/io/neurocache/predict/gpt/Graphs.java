@@ -6,8 +6,6 @@ import static io.neurocache.predict.gpt.Weights.WIDTH;
 
 import io.neurocache.predict.forecast.Gaps;
 import io.neurocache.predict.gpt.Weights.Parameter;
-import io.neurocache.predict.onnx.ElementType;
-import io.neurocache.predict.onnx.OnnxAttribute;
 import io.neurocache.predict.onnx.OnnxGraph;
 import java.util.List;
 
@@ -25,7 +23,6 @@ final class Graphs {
     static final String OUTPUT = "output";
 
     private static final int HEAD_WIDTH = WIDTH / HEADS;
-    private static final OnnxAttribute TRANSPOSED = new OnnxAttribute.Int("transB", 1);
 
     private final OnnxGraph graph;
 
@@ -51,7 +48,7 @@ final class Graphs {
 
     private byte[] actor() {
         String x = graph.input(OBSERVATIONS, OnnxGraph.ANY, Observation.SIZE);
-        String hidden = graph.node("Relu", List.of(linear(x, "actor.hidden")));
+        String hidden = graph.node("Relu", linear(x, "actor.hidden"));
         return graph.model(linear(hidden, "actor.output"), OUTPUT, OnnxGraph.ANY, 1);
     }
 
@@ -74,52 +71,43 @@ final class Graphs {
             }
             x = add(x, linear(attended, block + ".projection"));
             String up = linear(norm(x, block + ".norm2"), block + ".up");
-            x = add(x, linear(graph.node("Gelu", List.of(up)), block + ".down"));
+            x = add(x, linear(graph.node("Gelu", up), block + ".down"));
         }
-        String logHazards =
-                graph.node("Gemm", List.of(norm(x, "norm"), "gaps", "hazards.bias"), TRANSPOSED);
+        String logHazards = graph.linear(norm(x, "norm"), "gaps", "hazards.bias");
         return graph.model(logHazards, OUTPUT, OnnxGraph.ANY, Gaps.BINS);
     }
 
     private String attention(String x, String block) {
-        String query = heads(linear(x, block + ".query"), List.of(0L, 2L, 1L, 3L));
-        String key = heads(linear(x, block + ".key"), List.of(0L, 2L, 3L, 1L));
-        String value = heads(linear(x, block + ".value"), List.of(0L, 2L, 1L, 3L));
-        String products = graph.node("MatMul", List.of(query, key));
-        String scores = add(graph.node("Mul", List.of(products, "score_scale")), MASK);
-        String mixed = graph.node("MatMul", List.of(graph.node("Softmax", List.of(scores)), value));
-        return graph.node(
-                "Reshape", List.of(transpose(mixed, List.of(0L, 2L, 1L, 3L)), "by_token"));
+        String query = heads(linear(x, block + ".query"), 0, 2, 1, 3);
+        String key = heads(linear(x, block + ".key"), 0, 2, 3, 1);
+        String value = heads(linear(x, block + ".value"), 0, 2, 1, 3);
+        String scores =
+                add(graph.node("Mul", graph.node("MatMul", query, key), "score_scale"), MASK);
+        String mixed = graph.node("MatMul", graph.node("Softmax", scores), value);
+        return graph.node("Reshape", graph.transpose(mixed, 0, 2, 1, 3), "by_token");
     }
 
-    private String heads(String x, List<Long> order) {
-        return transpose(graph.node("Reshape", List.of(x, "by_head")), order);
-    }
-
-    private String transpose(String x, List<Long> order) {
-        return graph.node("Transpose", List.of(x), new OnnxAttribute.Ints("perm", order));
+    private String heads(String x, long... order) {
+        return graph.transpose(graph.node("Reshape", x, "by_head"), order);
     }
 
     private String indexes(String input) {
-        return graph.node(
-                "Cast",
-                List.of(graph.input(input, OnnxGraph.ANY)),
-                OnnxAttribute.type("to", ElementType.INT64));
+        return graph.toLongs(graph.input(input, OnnxGraph.ANY));
     }
 
     private String rows(String table, String indexes) {
-        return graph.node("Gather", List.of(table, indexes));
+        return graph.node("Gather", table, indexes);
     }
 
     private String norm(String x, String name) {
-        return graph.node("LayerNormalization", List.of(x, name + ".scale", name + ".shift"));
+        return graph.node("LayerNormalization", x, name + ".scale", name + ".shift");
     }
 
     private String linear(String x, String name) {
-        return graph.node("Gemm", List.of(x, name + ".weight", name + ".bias"), TRANSPOSED);
+        return graph.linear(x, name + ".weight", name + ".bias");
     }
 
     private String add(String a, String b) {
-        return graph.node("Add", List.of(a, b));
+        return graph.node("Add", a, b);
     }
 }

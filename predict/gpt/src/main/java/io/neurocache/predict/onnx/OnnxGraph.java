@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,10 @@ public final class OnnxGraph {
 
     /** The version of the standard operators. */
     private static final int OPSET = 20;
+
+    // The element types, from TensorProto.DataType.
+    private static final int FLOAT = 1;
+    private static final int INT64 = 7;
 
     private final String graphName;
     private final List<ProtobufMessage> nodes = new ArrayList<>();
@@ -52,18 +57,17 @@ public final class OnnxGraph {
     public String floats(String name, float[] values, long... dimensions) {
         ByteBuffer raw = ByteBuffer.allocate(values.length * Float.BYTES);
         raw.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(values);
-        return constant(name, ElementType.FLOAT, values.length, raw.array(), dimensions);
+        return constant(name, FLOAT, values.length, raw.array(), dimensions);
     }
 
     /** Adds a constant list of integers; returns the name. */
     public String longs(String name, long... values) {
         ByteBuffer raw = ByteBuffer.allocate(values.length * Long.BYTES);
         raw.order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().put(values);
-        return constant(name, ElementType.INT64, values.length, raw.array(), values.length);
+        return constant(name, INT64, values.length, raw.array(), values.length);
     }
 
-    private String constant(
-            String name, ElementType type, int count, byte[] raw, long... dimensions) {
+    private String constant(String name, int type, int count, byte[] raw, long... dimensions) {
         long product = 1;
         for (long dimension : dimensions) {
             product = Math.multiplyExact(product, dimension);
@@ -75,41 +79,51 @@ public final class OnnxGraph {
         for (long dimension : dimensions) {
             tensor.number(1, dimension);
         }
-        constants.add(tensor.number(2, type.number).text(8, name).bytes(9, raw));
+        constants.add(tensor.number(2, type).text(8, name).bytes(9, raw));
         return name;
     }
 
     /** Adds a node with one output and returns its generated name. */
-    public String node(String operator, List<String> arguments, OnnxAttribute... attributes) {
-        String result = operator + '_' + nodes.size();
-        node(operator, arguments, result, attributes);
-        return result;
+    public String node(String operator, String... arguments) {
+        return node(operator, List.of(arguments), new ProtobufMessage());
     }
 
-    private void node(
-            String operator, List<String> arguments, String result, OnnxAttribute... attributes) {
-        ProtobufMessage node = new ProtobufMessage();
+    /** Adds a node for {@code x} times the transposed weights, plus a bias. */
+    public String linear(String x, String weights, String bias) {
+        return node("Gemm", List.of(x, weights, bias), attribute("transB", 1));
+    }
+
+    /** Adds a node that converts floating-point numbers to integers. */
+    public String toLongs(String x) {
+        return node("Cast", List.of(x), attribute("to", INT64));
+    }
+
+    /** Adds a node that puts the dimensions of a value in another order. */
+    public String transpose(String x, long... order) {
+        ProtobufMessage list = new ProtobufMessage().text(1, "perm");
+        Arrays.stream(order).forEach(axis -> list.number(8, axis));
+        return node("Transpose", List.of(x), new ProtobufMessage().message(5, list.number(20, 7)));
+    }
+
+    /** Starts a node that has an integer attribute. */
+    private static ProtobufMessage attribute(String name, long value) {
+        return new ProtobufMessage()
+                .message(5, new ProtobufMessage().text(1, name).number(3, value).number(20, 2));
+    }
+
+    private String node(String operator, List<String> arguments, ProtobufMessage node) {
+        return node(operator, arguments, node, operator + '_' + nodes.size());
+    }
+
+    private String node(
+            String operator, List<String> arguments, ProtobufMessage node, String result) {
         for (String argument : arguments) {
             use(argument);
             node.text(1, argument);
         }
         define(result);
-        node.text(2, result).text(3, "node_" + nodes.size()).text(4, operator);
-        for (OnnxAttribute attribute : attributes) {
-            node.message(5, attribute(attribute));
-        }
-        nodes.add(node);
-    }
-
-    private static ProtobufMessage attribute(OnnxAttribute attribute) {
-        ProtobufMessage message = new ProtobufMessage().text(1, attribute.name());
-        return switch (attribute) {
-            case OnnxAttribute.Int(_, long value) -> message.number(3, value).number(20, 2);
-            case OnnxAttribute.Ints(_, List<Long> values) -> {
-                values.forEach(value -> message.number(8, value));
-                yield message.number(20, 7);
-            }
-        };
+        nodes.add(node.text(2, result).text(3, "node_" + nodes.size()).text(4, operator));
+        return result;
     }
 
     private static ProtobufMessage valueInfo(String name, long[] dimensions) {
@@ -122,8 +136,7 @@ public final class OnnxGraph {
             }
             shape.message(1, dimension);
         }
-        ProtobufMessage tensor =
-                new ProtobufMessage().number(1, ElementType.FLOAT.number).message(2, shape);
+        ProtobufMessage tensor = new ProtobufMessage().number(1, FLOAT).message(2, shape);
         return new ProtobufMessage()
                 .text(1, name)
                 .message(2, new ProtobufMessage().message(1, tensor));
@@ -150,7 +163,7 @@ public final class OnnxGraph {
      *     warning on each load
      */
     public byte[] model(String value, String outputName, long... dimensions) {
-        node("Identity", List.of(value), outputName);
+        node("Identity", List.of(value), new ProtobufMessage(), outputName);
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException("unused constants: " + unused);
         }

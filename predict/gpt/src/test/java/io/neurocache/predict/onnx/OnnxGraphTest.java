@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.predict.model.ModelException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs written graphs in ONNX Runtime. */
@@ -14,15 +13,8 @@ class OnnxGraphTest {
         OnnxGraph graph = new OnnxGraph("test");
         String x = graph.input("x", OnnxGraph.ANY);
         String values = graph.floats("values", new float[] {1, 2, 3, 4, 5, 6}, 6);
-        String table = graph.node("Reshape", List.of(values, graph.longs("shape", -1, 2)));
-        String indexes =
-                graph.node("Cast", List.of(x), OnnxAttribute.type("to", ElementType.INT64));
-        String rows = graph.node("Gather", List.of(table, indexes));
-        String columns =
-                graph.node(
-                        "Transpose",
-                        List.of(rows),
-                        new OnnxAttribute.Ints("perm", List.of(1L, 0L)));
+        String table = graph.node("Reshape", values, graph.longs("shape", -1, 2));
+        String columns = graph.transpose(graph.node("Gather", table, graph.toLongs(x)), 1, 0);
         return graph.model(columns, "y", 2, OnnxGraph.ANY);
     }
 
@@ -45,7 +37,7 @@ class OnnxGraphTest {
         OnnxGraph graph = new OnnxGraph("test");
         graph.input("x", 1);
         assertThrows(IllegalArgumentException.class, () -> graph.input("x", 1));
-        assertThrows(IllegalArgumentException.class, () -> graph.node("Relu", List.of("later")));
+        assertThrows(IllegalArgumentException.class, () -> graph.node("Relu", "later"));
         assertThrows(IllegalArgumentException.class, () -> graph.model("later", "y", 1));
     }
 

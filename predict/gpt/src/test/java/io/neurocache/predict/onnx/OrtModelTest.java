@@ -5,14 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.predict.model.ModelException;
 import java.util.Arrays;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OrtModelTest {
     private static byte[] doubling() {
         OnnxGraph graph = new OnnxGraph("doubling");
         String x = graph.input("x", OnnxGraph.ANY);
-        return graph.model(graph.node("Add", List.of(x, x)), "y", OnnxGraph.ANY);
+        return graph.model(graph.node("Add", x, x), "y", OnnxGraph.ANY);
     }
 
     private static OrtModel.Input x(float... values) {
