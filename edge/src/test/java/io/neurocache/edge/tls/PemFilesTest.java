@@ -12,7 +12,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.neurocache.base.x509.CertificateIssuer;
-import io.neurocache.base.x509.Der;
 import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.base.x509.Pem;
 import io.neurocache.base.x509.PrivateKeys;
@@ -198,10 +197,10 @@ final class PemFilesTest {
     /** Returns the older key format, which is in the octet string at the end of a PKCS#8 key. */
     private static byte[] innerKey(KeyPair keys) {
         byte[] pkcs8 = keys.getPrivate().getEncoded();
-        byte[] algorithm = Der.firstOf(keys.getPublic().getEncoded());
         int head = pkcs8.length > 300 ? 4 : pkcs8.length > 130 ? 3 : 2;
         int versionBytes = 3;
-        int octetString = head + versionBytes + algorithm.length;
+        int algorithmBytes = 2 + pkcs8[head + versionBytes + 1];
+        int octetString = head + versionBytes + algorithmBytes;
         int lengthBytes =
                 (pkcs8[octetString + 1] & 0xff) < 0x80 ? 0 : pkcs8[octetString + 1] & 0x7f;
         return Arrays.copyOfRange(pkcs8, octetString + 2 + lengthBytes, pkcs8.length);

@@ -32,7 +32,6 @@ public final class Der {
     private static final int CONSTRUCTED = 0x20;
 
     private static final int LONG_LENGTH = 0x80;
-    private static final int MAX_LENGTH_BYTES = 3;
 
     /** UTCTime has two digits for the year, up to 2049 (RFC 5280 §4.1.2.5). */
     private static final int FIRST_GENERALIZED_YEAR = 2050;
@@ -100,54 +99,6 @@ public final class Der {
     /** Encodes a primitive value with a context-specific tag in place of its own. */
     public static byte[] implicit(int number, byte[] content) {
         return tagged(CONTEXT | number, content);
-    }
-
-    /**
-     * Returns the first element of a sequence with its header. Used to extract the algorithm
-     * identifier from an encoded public key.
-     *
-     * @throws IllegalArgumentException when the bytes are not a valid sequence
-     */
-    public static byte[] firstOf(byte[] sequence) {
-        if (sequence.length < 2 || sequence[0] != SEQUENCE) {
-            throw new IllegalArgumentException("the bytes are not a DER sequence");
-        }
-        int start = contentStart(sequence, 0);
-        int end = contentStart(sequence, start) + contentLength(sequence, start);
-        if (end > sequence.length) {
-            throw new IllegalArgumentException("truncated DER element");
-        }
-        byte[] first = new byte[end - start];
-        System.arraycopy(sequence, start, first, 0, first.length);
-        return first;
-    }
-
-    private static int contentStart(byte[] der, int at) {
-        int length = byteAt(der, at + 1);
-        return at + 2 + (length < LONG_LENGTH ? 0 : length - LONG_LENGTH);
-    }
-
-    private static int contentLength(byte[] der, int at) {
-        int first = byteAt(der, at + 1);
-        if (first < LONG_LENGTH) {
-            return first;
-        }
-        int count = first - LONG_LENGTH;
-        if (count == 0 || count > MAX_LENGTH_BYTES) {
-            throw new IllegalArgumentException("unsupported DER length of " + count + " bytes");
-        }
-        int length = 0;
-        for (int index = 0; index < count; index++) {
-            length = (length << Byte.SIZE) | byteAt(der, at + 2 + index);
-        }
-        return length;
-    }
-
-    private static int byteAt(byte[] der, int index) {
-        if (index >= der.length) {
-            throw new IllegalArgumentException("truncated DER element");
-        }
-        return der[index] & 0xff;
     }
 
     private static void writeBase128(ByteArrayOutputStream out, int value) {

@@ -2,12 +2,14 @@ package io.neurocache.base.x509;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads private keys in the formats that OpenSSL and certificate authorities produce. */
 public final class PrivateKeys {
     private static final byte[] PROBE = {'n', 'e', 'u', 'r', 'o'};
+    private static final byte[] DER_NULL = {5, 0};
 
     private PrivateKeys() {}
 
@@ -93,9 +96,22 @@ public final class PrivateKeys {
         if (!publicKey.getAlgorithm().equals(kind)) {
             throw otherKind(file, publicKey.getAlgorithm(), null);
         }
-        byte[] algorithm = Der.firstOf(publicKey.getEncoded());
-        byte[] pkcs8 = Der.sequence(Der.integer(0), algorithm, Der.octetString(inner));
+        byte[] pkcs8 = Der.sequence(Der.integer(0), algorithmOf(publicKey), Der.octetString(inner));
         return decode(file, kind, pkcs8);
+    }
+
+    /** Returns the algorithm identifier of an EC key (RFC 5480 §2.1.1) or of an RSA key. */
+    private static byte[] algorithmOf(PublicKey key) throws IOException {
+        if (!(key instanceof ECPublicKey ec)) {
+            return Der.sequence(Der.oid("1.2.840.113549.1.1.1"), DER_NULL);
+        }
+        try {
+            AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+            curve.init(ec.getParams());
+            return Der.sequence(Der.oid("1.2.840.10045.2.1"), curve.getEncoded());
+        } catch (GeneralSecurityException e) {
+            throw new InvalidCertificateException("this JVM does not support the key's curve", e);
+        }
     }
 
     private static PrivateKey decode(Path file, String algorithm, byte[] pkcs8) throws IOException {

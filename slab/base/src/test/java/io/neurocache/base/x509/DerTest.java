@@ -1,15 +1,12 @@
 package io.neurocache.base.x509;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Instant;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class DerTest {
     private static final HexFormat HEX = HexFormat.of();
@@ -47,19 +44,5 @@ final class DerTest {
         assertEquals(
                 "180f32303530303130313030303030305a",
                 HEX.formatHex(Der.time(Instant.parse("2050-01-01T00:00:00Z"))));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 5, 127, 128, 300, 70_000})
-    void findsTheFirstElementOfASequence(int length) {
-        byte[] first = Der.octetString(new byte[length]);
-
-        assertArrayEquals(first, Der.firstOf(Der.sequence(first, Der.integer(1))));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "30", "0400", "3000", "30020401", "3003048200", "30060484ffffffff"})
-    void rejectsMalformedSequences(String hex) {
-        assertThrows(IllegalArgumentException.class, () -> Der.firstOf(HEX.parseHex(hex)));
     }
 }
