@@ -1,9 +1,12 @@
 package io.neurocache.neuroctl.access;
 
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.MetricsTable;
+import io.neurocache.neuroctl.command.Json;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -12,8 +15,21 @@ import picocli.CommandLine.Command;
         header = "Show when the certificates of all nodes expire.",
         footer = {"neuroctl cert show", "neuroctl cert show --json"})
 public final class CertShowCommand implements Action {
+    private record Value(long node, String name, String value) {}
+
     @Override
     public void run(Io io) throws IOException {
-        MetricsTable.print("/tls/certificate_left_s", List.of("NODE", "HOST", "SECONDS_LEFT"), io);
+        List<Value> values = new ArrayList<>();
+        for (Reply.Member member : io.client().members()) {
+            if (!member.edge().isEmpty()) {
+                Json.flatten(EdgeClient.of(member, io).metrics().at("/tls/certificate_left_s"))
+                        .forEach((host, left) -> values.add(new Value(member.id(), host, left)));
+            }
+        }
+        io.list(
+                "values",
+                values,
+                List.of("NODE", "HOST", "SECONDS_LEFT"),
+                each -> List.of("n" + each.node(), each.name(), each.value()));
     }
 }

@@ -2,6 +2,8 @@ package io.neurocache.neuroctl.command;
 
 import io.neurocache.raft.ByteString;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a user calls a cached object: the URL of a page, or a key as in {@code /cache/KEY}.
@@ -12,23 +14,17 @@ import java.util.Locale;
  */
 public record CacheName(String scheme, String host, String target) {
     private static final String OBJECTS = "/cache/";
+    private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/?#]*)([^#]*)");
 
     /** Parses a URL, however its host is written, or a key. */
     public static CacheName of(String text) {
-        String start = text.substring(0, Math.min(8, text.length())).toLowerCase(Locale.ROOT);
-        String scheme =
-                start.startsWith("https://") ? "https" : start.startsWith("http://") ? "http" : "";
-        if (scheme.isEmpty()) {
+        Matcher url = URL.matcher(text);
+        if (!url.lookingAt()) {
             return new CacheName("", "", text);
         }
-        int from = scheme.length() + 3;
-        int path = from;
-        while (path < text.length() && "/?#".indexOf(text.charAt(path)) < 0) {
-            path++;
-        }
-        int fragment = text.indexOf('#', path);
-        String rest = encoded(text.substring(path, fragment < 0 ? text.length() : fragment));
-        String host = host(text.substring(from, path).toLowerCase(Locale.ROOT));
+        String scheme = url.group(1).toLowerCase(Locale.ROOT);
+        String host = host(url.group(2).toLowerCase(Locale.ROOT));
+        String rest = encoded(url.group(3));
         // The URL of an object on an edge, as used with curl.
         if (isLoopback(host) && rest.startsWith(OBJECTS)) {
             return new CacheName("", "", rest.substring(OBJECTS.length()));
