@@ -11,6 +11,7 @@ import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.neurod.metrics.Metric.Section;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.server.RaftCounters;
 import io.neurocache.slab.OffHeapTable;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * All metrics of a node. To add a counter to the edge or to Raft, add a field to {@link
@@ -30,6 +32,31 @@ final class Metrics {
     /** The bodies that came from this edge's slab. */
     private static final List<Outcome> FROM_CACHE =
             List.of(Outcome.HIT, Outcome.STALE, Outcome.REVALIDATED);
+
+    /** A number that exists for each origin, and as their sum. */
+    record Warming(String name, String help, Function<OriginStats, Number> read) {}
+
+    private static final String WITHOUT = "The same without prefetching.";
+
+    static final List<Warming> WARMING =
+            List.of(
+                    new Warming(
+                            "waits",
+                            "Requests for cacheable objects that waited for an origin.",
+                            o -> o.with().waits()),
+                    new Warming("waits_without", WITHOUT, o -> o.without().waits()),
+                    new Warming(
+                            "wait_seconds",
+                            "Time that these requests waited.",
+                            o -> o.with().waitedSeconds()),
+                    new Warming("wait_seconds_without", WITHOUT, o -> o.without().waitedSeconds()),
+                    new Warming(
+                            "origin_requests",
+                            "Requests for cacheable objects that this node caused at origins,"
+                                    + " except for stale-while-revalidate.",
+                            o -> o.with().originRequests()),
+                    new Warming(
+                            "origin_requests_without", WITHOUT, o -> o.without().originRequests()));
 
     /** In the order of /metrics.json. */
     static final List<Metric> ALL = new Metrics().define();
@@ -246,31 +273,9 @@ final class Metrics {
                 "budget",
                 "Extra requests that each origin may get, as a share.",
                 s -> s.prediction.budget());
-        predict.counter(
-                "waits",
-                "Requests for cacheable objects that waited for an origin.",
-                s -> s.prediction.total().with().waits());
-        predict.counter(
-                "waits_without",
-                "The same without prefetching.",
-                s -> s.prediction.total().without().waits());
-        predict.counter(
-                "wait_seconds",
-                "Time that these requests waited.",
-                s -> s.prediction.total().with().waitedSeconds());
-        predict.counter(
-                "wait_seconds_without",
-                "The same without prefetching.",
-                s -> s.prediction.total().without().waitedSeconds());
-        predict.counter(
-                "origin_requests",
-                "Requests for cacheable objects that this node caused at origins, except"
-                        + " for stale-while-revalidate.",
-                s -> s.prediction.total().with().originRequests());
-        predict.counter(
-                "origin_requests_without",
-                "The same without prefetching.",
-                s -> s.prediction.total().without().originRequests());
+        for (Warming each : WARMING) {
+            predict.counter(each.name(), each.help(), s -> each.read().apply(s.prediction.total()));
+        }
         predict.json(
                 "origins",
                 "These six and the price of a refresh, by origin.",

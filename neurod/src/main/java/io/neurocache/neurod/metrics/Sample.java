@@ -156,12 +156,7 @@ final class Sample {
                 .limit(MAX_LISTED)
                 .forEach(each -> {
                     Map<String, Number> row = new LinkedHashMap<>();
-                    row.put("waits", each.with().waits());
-                    row.put("waits_without", each.without().waits());
-                    row.put("wait_seconds", each.with().waitedSeconds());
-                    row.put("wait_seconds_without", each.without().waitedSeconds());
-                    row.put("origin_requests", each.with().originRequests());
-                    row.put("origin_requests_without", each.without().originRequests());
+                    Metrics.WARMING.forEach(it -> row.put(it.name(), it.read().apply(each)));
                     row.put("price", each.price());
                     rows.put(each.origin(), row);
                 });
