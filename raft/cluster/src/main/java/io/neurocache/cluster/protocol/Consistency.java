@@ -1,23 +1,18 @@
 package io.neurocache.cluster.protocol;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
 
 /** The consistency of a read. */
 public enum Consistency {
     /** Sees every write that was acknowledged before the read was sent. */
-    LINEARIZABLE("linearizable"),
+    LINEARIZABLE,
     /** Sees what the contacted server has applied, which may be out of date. */
-    STALE("stale");
-
-    private final String text;
-
-    Consistency(String text) {
-        this.text = text;
-    }
+    STALE;
 
     /** Returns the name used in requests. */
     @JsonValue
     public String text() {
-        return text;
+        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -9,6 +9,7 @@ import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.Default;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,23 +47,17 @@ public sealed interface EdgeRequest extends Request {
         /** The meaning of the names. */
         public enum Target {
             /** Keys of cached objects. */
-            KEYS("keys"),
+            KEYS,
             /** A prefix of cache keys. */
-            PREFIX("prefix"),
+            PREFIX,
             /** Tags of cached objects. */
-            TAGS("tags"),
+            TAGS,
             /** Every cached object. */
-            ALL("all");
-
-            private final String text;
-
-            Target(String text) {
-                this.text = text;
-            }
+            ALL;
 
             /** Returns the field name in requests. */
             public String text() {
-                return text;
+                return name().toLowerCase(Locale.ROOT);
             }
         }
 

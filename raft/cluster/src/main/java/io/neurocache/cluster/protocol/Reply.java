@@ -10,6 +10,7 @@ import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
 import io.neurocache.raft.wire.Json;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A server's reply to a request, without the request's id, which {@link ReplyFrame} has. */
@@ -144,22 +145,16 @@ public sealed interface Reply {
     /** The role of a member in the configuration. */
     enum MemberKind {
         /** Votes. */
-        VOTER("voter"),
+        VOTER,
         /** Receives the log but does not vote. */
-        LEARNER("learner"),
+        LEARNER,
         /** Votes until the membership change that removes it is complete. */
-        LEAVING("leaving");
-
-        private final String text;
-
-        MemberKind(String text) {
-            this.text = text;
-        }
+        LEAVING;
 
         /** Returns the name used in replies. */
         @JsonValue
         public String text() {
-            return text;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 
