@@ -16,16 +16,6 @@ final class JsonProtocol implements KvProtocol {
     private static final int MAX_FRAME = 16 << 20;
 
     @Override
-    public void greet(ByteBuf out) {
-        // No preface: the first request identifies a client.
-    }
-
-    @Override
-    public boolean canSend() {
-        return true;
-    }
-
-    @Override
     public void put(ByteBuf out, long number, byte[] key, byte[] value) {
         int at = begin(out, number);
         out.writeBytes(PUT).writeBytes(key).writeBytes(VALUE).writeBytes(value).writeBytes(END);

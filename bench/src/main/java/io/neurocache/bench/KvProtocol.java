@@ -17,10 +17,12 @@ interface KvProtocol {
     }
 
     /** Writes the connection preface, if the protocol has one. */
-    void greet(ByteBuf out);
+    default void greet(ByteBuf out) {}
 
     /** Returns whether flow control allows another request. */
-    boolean canSend();
+    default boolean canSend() {
+        return true;
+    }
 
     /** Writes a put. */
     void put(ByteBuf out, long number, byte[] key, byte[] value);

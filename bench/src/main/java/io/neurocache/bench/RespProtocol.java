@@ -14,16 +14,6 @@ final class RespProtocol implements KvProtocol {
     private long nextResponse;
 
     @Override
-    public void greet(ByteBuf out) {
-        // No preface.
-    }
-
-    @Override
-    public boolean canSend() {
-        return true;
-    }
-
-    @Override
     public void put(ByteBuf out, long number, byte[] key, byte[] value) {
         out.writeBytes(SET);
         bulk(out, key);

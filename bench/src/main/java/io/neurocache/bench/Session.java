@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.ProtocolException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +55,7 @@ final class Session extends ChannelInboundHandlerAdapter {
     void start(long firstDue, long everyNanos) {
         nextDue = firstDue;
         dueEvery = everyNanos;
-        sendDue();
-        flush();
+        tick();
     }
 
     /** Sends the requests that are due. */
@@ -119,8 +119,7 @@ final class Session extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        sendDue();
-        flush();
+        tick();
     }
 
     private ByteBuf out() {
@@ -151,9 +150,6 @@ final class Session extends ChannelInboundHandlerAdapter {
     }
 
     private ChannelHandlerContext context() {
-        if (context == null) {
-            throw new IllegalStateException("not connected yet");
-        }
-        return context;
+        return Objects.requireNonNull(context, "not connected yet");
     }
 }
