@@ -32,6 +32,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -89,50 +91,34 @@ public final class Http3Get {
     static Response get(URI uri) throws IOException, InterruptedException {
         InetSocketAddress edge = loopback(uri);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        Deque<Channel> open = new ArrayDeque<>();
         try {
-            return get(uri, edge, group);
+            Bootstrap datagrams = new Bootstrap().group(group).channel(NioDatagramChannel.class);
+            open.push(
+                    datagrams.handler(quic(uri.getHost(), uri.getPort())).bind(0).sync().channel());
+            QuicChannel connection =
+                    await(
+                            QuicChannel.newBootstrap(open.getFirst())
+                                    .handler(new Http3ClientConnectionHandler())
+                                    .remoteAddress(edge)
+                                    .connect());
+            open.push(connection);
+            CompletableFuture<Response> response = new CompletableFuture<>();
+            var _ =
+                    await(Http3.newRequestStream(connection, reader(response)))
+                            .writeAndFlush(request(uri));
+            return response.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new IOException("HTTP/3 from " + edge + " failed: " + e.getCause(), e);
         } catch (TimeoutException e) {
             throw new IOException("timeout waiting for an HTTP/3 response from " + edge, e);
         } finally {
+            // An event loop that shuts down may not free the buffers of an open socket.
+            for (Channel each : open) {
+                each.close().await(1, TimeUnit.SECONDS);
+            }
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2, TimeUnit.SECONDS);
         }
-    }
-
-    private static Response get(URI uri, InetSocketAddress edge, EventLoopGroup group)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        Bootstrap datagrams =
-                new Bootstrap()
-                        .group(group)
-                        .channel(NioDatagramChannel.class)
-                        .handler(quic(uri.getHost(), uri.getPort()));
-        Channel socket = datagrams.bind(0).sync().channel();
-        try {
-            QuicChannel connection =
-                    await(
-                            QuicChannel.newBootstrap(socket)
-                                    .handler(new Http3ClientConnectionHandler())
-                                    .remoteAddress(edge)
-                                    .connect());
-            try {
-                return get(uri, connection);
-            } finally {
-                connection.close().await(1, TimeUnit.SECONDS);
-            }
-        } finally {
-            // An event loop that shuts down may not free the buffers of a socket that is still
-            // open.
-            socket.close().await(1, TimeUnit.SECONDS);
-        }
-    }
-
-    private static Response get(URI uri, QuicChannel connection)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture<Response> response = new CompletableFuture<>();
-        QuicStreamChannel stream = await(Http3.newRequestStream(connection, reader(response)));
-        var _ = stream.writeAndFlush(request(uri));
-        return response.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static ChannelHandler reader(CompletableFuture<Response> result) {
