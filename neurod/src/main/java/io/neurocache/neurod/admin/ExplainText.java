@@ -7,12 +7,16 @@ import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.insight.StoredCopy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Renders an explanation for a terminal. */
 final class ExplainText {
-    private static final int WIDTH = 80;
+    /** The words that fit into 80 columns, or else one word. */
+    private static final Pattern LINE = Pattern.compile("\\S.{0,79}(?= |$)|\\S+");
+
     private static final String INDENT = "    ";
 
     private ExplainText() {}
@@ -149,16 +153,6 @@ final class ExplainText {
     }
 
     private static List<String> wrapped(String text) {
-        List<String> lines = new ArrayList<>();
-        StringBuilder line = new StringBuilder();
-        for (String word : text.split(" ", -1)) {
-            if (!line.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                lines.add(line.toString());
-                line.setLength(0);
-            }
-            line.append(line.isEmpty() ? "" : " ").append(word);
-        }
-        lines.add(line.toString());
-        return lines;
+        return LINE.matcher(text).results().map(MatchResult::group).toList();
     }
 }

@@ -66,8 +66,12 @@ public final class EdgeMembership {
 
     /** Announces this edge's address and keys to the cluster. */
     public void announce(HostPort address, Set<KeyFingerprint> keys) {
-        own = identity(address, keys, isShuttingDown);
-        announce();
+        List<ByteString> fingerprints =
+                keys.stream()
+                        .sorted(Comparator.comparing(KeyFingerprint::sha256))
+                        .map(key -> ByteString.wrap(key.bytes()))
+                        .toList();
+        announce(address.toString(), fingerprints);
     }
 
     /** Announces that peers reach this edge at another host. */
@@ -75,8 +79,7 @@ public final class EdgeMembership {
         EdgeIdentity old = own;
         if (old != null) {
             HostPort address = new HostPort(host, HostPort.parse(old.address()).port());
-            own = new EdgeIdentity(member, address.toString(), old.fingerprints(), isShuttingDown);
-            announce();
+            announce(address.toString(), old.fingerprints());
         }
     }
 
@@ -96,20 +99,13 @@ public final class EdgeMembership {
         isShuttingDown = true;
         EdgeIdentity identity = own;
         if (identity != null) {
-            own =
-                    new EdgeIdentity(
-                            identity.member(), identity.address(), identity.fingerprints(), true);
-            announce();
+            announce(identity.address(), identity.fingerprints());
         }
     }
 
-    private EdgeIdentity identity(HostPort address, Set<KeyFingerprint> keys, boolean isDraining) {
-        List<ByteString> fingerprints =
-                keys.stream()
-                        .sorted(Comparator.comparing(KeyFingerprint::sha256))
-                        .map(key -> ByteString.wrap(key.bytes()))
-                        .toList();
-        return new EdgeIdentity(member, address.toString(), fingerprints, isDraining);
+    private void announce(String address, List<ByteString> fingerprints) {
+        own = new EdgeIdentity(member, address, fingerprints, isShuttingDown);
+        announce();
     }
 
     /** Called when the edges of the cluster have changed. */

@@ -4,7 +4,6 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,9 +25,9 @@ record Line(long id, String type, long millis, int node, long source, String tex
                     "\\{\"seq\":(\\d{1,18}),\"type\":\"([a-z][a-z-]{0,31})\","
                         + "(\"t\":(\\d{1,18})),\"node\":([1-9]\\d{0,9})(?:,\"src\":(\\d{1,18}))?[,}]");
 
-    private static final Map<String, List<Class<?>>> RECORDS =
+    private static final Map<String, Class<?>> RECORDS =
             Stream.of(EventBody.class.getPermittedSubclasses())
-                    .collect(Collectors.groupingBy(EventBody::typeOf));
+                    .collect(Collectors.toMap(EventBody::typeOf, record -> record));
 
     /**
      * Parses a line.
@@ -63,22 +62,15 @@ record Line(long id, String type, long millis, int node, long source, String tex
      * Parses the whole line.
      *
      * @throws IOException if it is not JSON
-     * @throws IllegalArgumentException if no record of its type has these fields
+     * @throws IllegalArgumentException if its type is unknown, or has other fields
      */
     Event event() throws IOException {
-        IllegalArgumentException mismatch = null;
-        for (Class<?> record : RECORDS.getOrDefault(type, List.of())) {
-            try {
-                return new Event(
-                        millis,
-                        node,
-                        source,
-                        (EventBody) JsonRecords.read(ByteString.utf8(text), record));
-            } catch (IllegalArgumentException e) {
-                mismatch = e;
-            }
+        Class<?> record = RECORDS.get(type);
+        if (record == null) {
+            throw new IllegalArgumentException("unknown type " + type);
         }
-        throw mismatch != null ? mismatch : new IllegalArgumentException("unknown type " + type);
+        return new Event(
+                millis, node, source, (EventBody) JsonRecords.read(ByteString.utf8(text), record));
     }
 
     /** Returns the JSON object for a server-sent event: the line without id and type. */

@@ -14,12 +14,13 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.neurocache.raft.store.Disk;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -85,23 +86,8 @@ public record Environment(
     private static EventLoopGroup newLoop(String name) {
         IoHandlerFactory io =
                 Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(1, new LoopThreads(name), io);
-    }
-
-    /** Names the event loop's thread without a number, as there is only one. */
-    static final class LoopThreads extends DefaultThreadFactory {
-        private final String name;
-
-        LoopThreads(String name) {
-            super(name);
-            this.name = name;
-        }
-
-        @Override
-        public Thread newThread(Runnable task) {
-            Thread thread = super.newThread(task);
-            thread.setName(name);
-            return thread;
-        }
+        // Netty's own factory would add a number to the name.
+        ThreadFactory threads = task -> new FastThreadLocalThread(task, name);
+        return new MultiThreadIoEventLoopGroup(1, threads, io);
     }
 }
