@@ -57,11 +57,6 @@ trap 'exit 130' INT TERM
 bin/build neurod
 
 port() { echo $((base + $1)); }
-list() { # nodes suffix -> 127.0.0.1:PORT,...
-  local all='' node
-  for node in $(seq "$1"); do all=$all${all:+,}127.0.0.1:$(port "$node"); done
-  echo "$all"
-}
 
 start_neurod() {
   local node
@@ -94,41 +89,34 @@ start_etcd() {
     pids+=($!)
   done
 }
-# etcd's status names its leader; for the others, the load generator finds it.
-etcd_leader() {
-  local node status
+neurod_leads() {
+  [[ $(curl -s -m 2 "http://127.0.0.1:$(port $(($1 + 50)))/metrics.json") == *'"role":"leader"'* ]]
+}
+etcd_leads() {
+  local status me
+  status=$(curl -s -m 2 -d '{}' "http://127.0.0.1:$(port "$1")/v3/maintenance/status" || true)
+  me=$(sed -n 's/.*"member_id":"\([0-9]*\)".*/\1/p' <<<"$status")
+  [[ -n $me && $status == *"\"leader\":\"$me\""* ]]
+}
+redis_leads() { redis-cli -p "$(port "$1")" ping >/dev/null 2>&1; }
+leader() { # server nodes -> 127.0.0.1:PORT
+  local node
   for _ in $(seq 150); do
-    for node in $(seq "$1"); do
-      status=$(curl -s -m 2 -d '{}' "http://127.0.0.1:$(port "$node")/v3/maintenance/status" || true)
-      local me leads
-      me=$(sed -n 's/.*"member_id":"\([0-9]*\)".*/\1/p' <<<"$status")
-      leads=$(sed -n 's/.*"leader":"\([0-9]*\)".*/\1/p' <<<"$status")
-      if [ -n "$me" ] && [ "$me" = "$leads" ]; then
+    for node in $(seq "$2"); do
+      if "$1_leads" "$node"; then
         echo "127.0.0.1:$(port "$node")"
         return
       fi
     done
     sleep 0.2
   done
-  echo "etcd has no leader" >&2
-  return 1
-}
-redis_ready() {
-  for _ in $(seq 100); do
-    if redis-cli -p "$(port 1)" ping >/dev/null 2>&1; then return; fi
-    sleep 0.1
-  done
-  echo "redis does not answer" >&2
+  echo "$1 has no leader" >&2
   return 1
 }
 
 measure() { # load server nodes
-  local target=$2 at options line all
-  case $2 in
-    neurod) target=neuro at=$(list "$3") ;;
-    redis) redis_ready && at=$(list 1) ;;
-    etcd) at=$(etcd_leader "$3") ;;
-  esac
+  local target=${2/neurod/neuro} at options line all
+  at=$(leader "$2" "$3") || true # Without one, the row says "failed".
   case $1 in
     put*) options="op=put connections=16 inflight=64" ;;
     open*) options="op=put connections=16 rate=$rate" ;;
@@ -146,11 +134,11 @@ measure() { # load server nodes
   case $1 in get*) # What is read has to be there.
     # shellcheck disable=SC2086 # options are words
     timeout 120 "$JAVA_HOME/bin/java" $load_options -cp "$bench/*" \
-      io.neurocache.bench.LoadGenerator target="$target" servers="$at" op=put keys=20000 warmup=0 warmops=200000 seconds=1 >/dev/null || true ;;
+      io.neurocache.bench.LoadGenerator target="$target" server="$at" op=put keys=20000 warmup=0 warmops=200000 seconds=1 >/dev/null || true ;;
   esac
   # shellcheck disable=SC2086 # options are words
   if line=$(timeout $((warmup + seconds + 120)) "$JAVA_HOME/bin/java" $load_options \
-    -cp "$bench/*" io.neurocache.bench.LoadGenerator target=$target servers="$at" $options \
+    -cp "$bench/*" io.neurocache.bench.LoadGenerator target="$target" server="$at" $options \
     keys=20000 warmup="$warmup" seconds="$seconds" pids="$all" 2>"$work/load.log"); then
     awk -v l="$1" -v s="$2" -v r="$round" -v load="$(cut -d' ' -f1 /proc/loadavg)" '{
       for (i = 1; i <= NF; i++) { split($i, f, "="); v[f[1]] = f[2] }

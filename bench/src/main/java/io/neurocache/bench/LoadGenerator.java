@@ -15,7 +15,6 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.neurocache.base.Histogram;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -81,15 +80,11 @@ public final class LoadGenerator {
     }
 
     private @Nullable String run() throws IOException, InterruptedException {
-        InetSocketAddress leader =
-                plan.target() == Plan.Target.NEURO
-                        ? LeaderFinder.leaderOf(plan.servers())
-                        : plan.servers().getFirst();
         try {
             ProcessUsage unconnected = ProcessUsage.of(plan.pids());
-            connect(leader, plan.silent(), IdleConnection::new);
+            connect(plan.silent(), IdleConnection::new);
             ProcessUsage connected = ProcessUsage.of(plan.pids());
-            connect(leader, plan.connections(), this::session);
+            connect(plan.connections(), this::session);
             loop.execute(this::begin);
             warmUp();
             ProcessUsage before = ProcessUsage.of(plan.pids());
@@ -138,8 +133,7 @@ public final class LoadGenerator {
         return session;
     }
 
-    private void connect(
-            InetSocketAddress to, int count, Supplier<ChannelInboundHandlerAdapter> handlers) {
+    private void connect(int count, Supplier<ChannelInboundHandlerAdapter> handlers) {
         Bootstrap bootstrap =
                 new Bootstrap()
                         .group(group)
@@ -154,7 +148,7 @@ public final class LoadGenerator {
                                     }
                                 });
         for (int i = 0; i < count; i++) {
-            bootstrap.connect(to).syncUninterruptibly();
+            bootstrap.connect(plan.server()).syncUninterruptibly();
         }
     }
 

@@ -1,11 +1,12 @@
 package io.neurocache.bench;
 
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param target kind of server
  * @param op kind of request
- * @param servers addresses; NeuroCache's requests go to the leader, others to the first server
+ * @param server the address of the leader
  * @param connections number of active connections
  * @param inFlight concurrent requests per connection, in a closed loop
  * @param ratePerSecond total request rate, in an open loop; 0 for a closed loop
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record Plan(
         Target target,
         Op op,
-        List<InetSocketAddress> servers,
+        InetSocketAddress server,
         int connections,
         int inFlight,
         int ratePerSecond,
@@ -43,7 +44,7 @@ record Plan(
 
     static final String USAGE =
             """
-            usage: LoadGenerator target=neuro|redis|etcd op=put|get servers=HOST:PORT[,HOST:PORT...]
+            usage: LoadGenerator target=neuro|redis|etcd op=put|get server=HOST:PORT
                             [connections=16] [inflight=64] [rate=0] [silent=0] [warmup=5] [warmops=0] [seconds=8]
                             [keys=100000] [value=100] [pids=PID[,PID...]]
             a rate above 0 sends that many requests per second, regardless of responses\
@@ -92,7 +93,7 @@ record Plan(
                 new Plan(
                         Target.valueOf(text(given, "target").toUpperCase(Locale.ROOT)),
                         Op.valueOf(text(given, "op").toUpperCase(Locale.ROOT)),
-                        addresses(text(given, "servers")),
+                        address(text(given, "server")),
                         number(given, "connections", 16, 1, MAX_CONNECTIONS),
                         number(given, "inflight", 64, 1, Session.MAX_OPEN / 2),
                         number(given, "rate", 0, 0, 10_000_000),
@@ -128,25 +129,14 @@ record Plan(
         return number;
     }
 
-    private static List<InetSocketAddress> addresses(String text) {
-        List<InetSocketAddress> addresses = new ArrayList<>();
-        for (String address : text.split(",", MAX_LIST)) {
-            int colon = address.lastIndexOf(':');
-            addresses.add(
-                    new InetSocketAddress(
-                            address.substring(0, colon),
-                            Integer.parseInt(address.substring(colon + 1))));
-        }
-        return addresses;
+    private static InetSocketAddress address(String text) {
+        URI server = URI.create("//" + text);
+        return new InetSocketAddress(server.getHost(), server.getPort());
     }
 
     private static List<Long> pids(@Nullable String text) {
-        List<Long> pids = new ArrayList<>();
-        if (text != null) {
-            for (String pid : text.split(",", MAX_LIST)) {
-                pids.add(Long.valueOf(pid));
-            }
-        }
-        return pids;
+        return text == null
+                ? List.of()
+                : Stream.of(text.split(",", MAX_LIST)).map(Long::valueOf).toList();
     }
 }
