@@ -23,12 +23,6 @@ public final class Storability {
     /** The media type of server-sent events. */
     private static final String EVENT_STREAM = "text/event-stream";
 
-    /**
-     * Magento sets this cookie with the pages of another store view, currency or customer group,
-     * and still calls them public. Stripping it would give such a page to everyone.
-     */
-    private static final String VARIANT_COOKIE = "X-Magento-Vary=";
-
     private Storability() {}
 
     /** What to do with a response. */
@@ -302,9 +296,7 @@ public final class Storability {
     private static Fields fieldsToStore(
             ResponseHead response, ResponseTimes responseTimes, StorePolicy policy) {
         Fields.Builder kept = HopByHop.endToEnd(response.fields()).toBuilder().remove("Age");
-        if (policy.setCookie() == StorePolicy.SetCookie.STRIP
-                && response.fields().all("Set-Cookie").stream()
-                        .noneMatch(cookie -> cookie.startsWith(VARIANT_COOKIE))) {
+        if (policy.setCookie() == StorePolicy.SetCookie.STRIP) {
             kept.remove("Set-Cookie");
         }
         long now = responseTimes.responseTimeMillis();

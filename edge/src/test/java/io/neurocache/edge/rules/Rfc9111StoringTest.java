@@ -317,22 +317,6 @@ class Rfc9111StoringTest {
                 Storability.decide(get(), named, TIMES, policy(StorePolicy.SetCookie.STORE)));
     }
 
-    @Test
-    void aCookieThatNamesTheVariantOfAPageIsNotStripped() {
-        ResponseHead ofOtherStore =
-                ok(
-                        "Set-Cookie",
-                        "a=b",
-                        "Set-Cookie",
-                        "X-Magento-Vary=9a",
-                        "Cache-Control",
-                        "max-age=9");
-        assertEquals(
-                new DoNotStore(Reason.SET_COOKIE),
-                Storability.decide(
-                        get(), ofOtherStore, TIMES, policy(StorePolicy.SetCookie.STRIP)));
-    }
-
     private static Fields stored(ResponseHead response, StorePolicy.SetCookie setCookie) {
         Storability.Decision decision =
                 Storability.decide(get(), response, TIMES, policy(setCookie));

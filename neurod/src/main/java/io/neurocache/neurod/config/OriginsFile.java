@@ -90,7 +90,7 @@ public final class OriginsFile {
         mapping.require("pattern");
         List<Rule> own =
                 rules.route(mapping, "pattern", new Rule.Source(mapping.line(), "", false));
-        Preset preset = mapping.string("preset", Values.oneOf(Preset.class));
+        Preset preset = mapping.string("preset", Preset::parse);
         if (preset != null && !own.getFirst().pattern().equals(RuleReader.EVERYTHING)) {
             mapping.addAtValue("preset", "preset has rules for all paths; use pattern \"**\"");
         }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,72 +14,84 @@ import org.yaml.snakeyaml.nodes.Node;
 enum Preset {
     /**
      * Guests get pages that are up to two minutes old, as with Varnish, because WordPress states no
-     * lifetime. Visitors with an account, a cart, a comment or a password for a page get their own.
+     * lifetime. Visitors with an account, a cart, a comment or a password for a page get their own,
+     * also of uploads, which plugins may protect.
      */
     WORDPRESS(
             """
             default-ttl: 2m
-            pass-cookies:
-              [PHPSESSID, wp_woocommerce_session_*, woocommerce_cart_hash, edd_session_*,
-               wp-resetpass-*, wordpress_rec_*]
+            pass-cookies: none
             routes:
-              - path: "**/{wp-admin{,/**},wp-login.php,wp-signup.php,wp-activate.php,wp-cron.php}"
+              - path: "**/wp-{includes,content/themes,content/plugins}/**/*.FILE_TYPES"
+                cache: on
+                request-headers: { Cookie: "" }
+              - path:
+                  - "**/{wp-admin/**,wp-{login,signup,activate,cron,mail}.php,xmlrpc.php}"
+                  - "{cart,checkout,my-account,wc-api,login,logout,register,lost-password}/**"
                 cache: off
-              - { path: "**/xmlrpc.php", cache: off }
-              - { query: "{preview,add-to-cart,wc-ajax}", cache: off }
-              - cookie: "{wordpress_logged_in_*,wordpress_sec_*,wp-postpass_*,comment_author_*}"
+              - query: "{preview,nocache,add-to-cart,wc-ajax,wc-api,edd_action}"
                 cache: off
-              - { cookie: "{woocommerce_items_in_cart,edd_items_in_cart}", cache: off }
-            """),
-
-    /**
-     * Magento states lifetimes and sends cookies with pages that are for everyone. Customers and
-     * other currencies have the cookie X-Magento-Vary.
-     */
-    MAGENTO(
-            """
-            set-cookie: strip
-            pass-cookies:
-              [PHPSESSID, admin, form_key, store, private_content_version, section_data_ids,
-               mage-messages, persistent_shopping_cart, guest-view, login_redirect,
-               user_allowed_save_cookie]
-            headers: { X-Magento-Tags: "", X-Magento-Cache-Control: "", X-Magento-Cache-Debug: "" }
-            routes:
-              - { path: "{checkout,customer}{,/**}", cache: off }
-              - { path: graphql, cache: off }
-              - { cookie: X-Magento-Vary, cache: off }
+              - cookie: "{wordpress_{[0-9a-f],logged_in,sec,rec}*,wp-{post,reset}pass*,comment_author*}"
+                cache: off
+              - cookie: "{PHPSESSID,{wp_woocommerce,edd}_session_*,{woocommerce,edd}_*cart*}"
+                cache: off
             """),
 
     /**
      * Drupal states lifetimes, but its pages vary by all cookies, though only those of a session
-     * matter.
+     * matter. Private files are below /system/files.
      */
     DRUPAL(
             """
             pass-cookies: none
             headers: { Cache-Tags: "", X-Cache-Tags: "", Purge-Cache-Tags: "" }
             routes:
-              - { path: "{admin,user}{,/**}", cache: off }
+              - path: "{core,modules,themes,libraries,sites/*/files}/**/*.FILE_TYPES"
+                cache: on
+                request-headers: { Cookie: "" }
+              - path:
+                  - "{admin,user,flag,cron,system/files,**/ajax,**/ahah}/**"
+                  - "{,core/}{status,update,install,authorize,rebuild}.php"
+                cache: off
               - { cookie: "{SESS*,SSESS*,NO_CACHE}", cache: off }
             """),
 
     /**
-     * Next.js states lifetimes. Editors in draft mode get their own pages. All cookies pass,
-     * because each application names those of its sessions.
+     * Next.js calls a static page public even if its middleware requires a login, and each
+     * application names its own cookies. So no visitor with a cookie shares pages. The removed
+     * fields are internal: with them, clients have skipped middleware and poisoned caches.
      */
     NEXTJS(
             """
+            request-headers:
+              { X-Middleware-Subrequest: "", X-Now-Route-Matches: "", X-Invoke-Status: "" }
             routes:
-              - { cookie: "{__prerender_bypass,__next_preview_data}", cache: off }
+              - { path: "**/_next/static/**", cache: on }
+              - { header: Cookie, cache: off }
+              - { header: X-Middleware-Prefetch, cache: off }
             """);
 
-    private static final String TRACKING =
-            "ignore-query: [" + String.join(", ", TrackingParameters.PATTERNS) + "]\n";
+    private static final String FILE_TYPES =
+            "{css,js,png,jpg,jpeg,gif,webp,avif,svg,ico,woff,woff2}";
+
+    /** The end of every preset, after its own routes. */
+    private static final String COMMON =
+            "  - { header: Authorization, cache: off }\nignore-query: "
+                    + TrackingParameters.PATTERNS;
 
     private final String yaml;
 
     Preset(String yaml) {
-        this.yaml = yaml;
+        this.yaml = yaml.replace("FILE_TYPES", FILE_TYPES);
+    }
+
+    static Preset parse(String name) {
+        if (name.equalsIgnoreCase("magento")) {
+            throw new IllegalArgumentException(
+                    "Magento needs ESI, which is not supported; must be wordpress, drupal or"
+                            + " nextjs");
+        }
+        return Values.oneOf(Preset.class).apply(name);
     }
 
     /**
@@ -89,14 +102,17 @@ enum Preset {
      */
     List<Rule> around(Rule rule, int line, ConfigErrors configErrors) {
         String file = "preset " + Values.label(this);
-        Node node = YamlFile.parse(Path.of(file), TRACKING + yaml, "routes", configErrors);
+        Node node = YamlFile.parse(Path.of(file), yaml + COMMON, "routes", configErrors);
         YamlMapping mapping =
                 Objects.requireNonNull(
                         YamlMapping.of(Path.of(file), configErrors, node, file, List.of()));
         RuleReader reader = new RuleReader();
         Rule.Source source = new Rule.Source(line, Values.label(this), false);
         List<Rule> rules = new ArrayList<>();
-        reader.routes(mapping, _ -> source)
+        // A preset makes no exception from the operator's "cache: off".
+        boolean isOff = Boolean.FALSE.equals(rule.find(RouteKey.CACHE));
+        reader.routes(mapping, _ -> source).stream()
+                .filter(route -> !isOff || !Boolean.TRUE.equals(route.find(RouteKey.CACHE)))
                 .forEach(route -> rules.add(route.when(rule.conditions())));
         rules.add(rule);
         rules.add(reader.read(mapping, new Rule(rule.pattern(), rule.conditions(), source)));

@@ -94,7 +94,7 @@ final class SitesReader {
         List<String> hosts = mapping.strings("hosts", SitesReader::host);
         boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
         CertificateSource.Files files = certificate(mapping, hosts);
-        Preset preset = mapping.string("preset", Values.oneOf(Preset.class));
+        Preset preset = mapping.string("preset", Preset::parse);
         Path clientAuthority = clientAuthority(mapping, servesHttp);
         Rule own =
                 sharingHosts(mapping, hosts, reader.read(mapping, defaults(mapping.line("hosts"))));

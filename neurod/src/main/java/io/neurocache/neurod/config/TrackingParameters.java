@@ -14,7 +14,7 @@ public final class TrackingParameters {
             List.of(
                     ("utm_* mtm_* pk_* gclid gclsrc gbraid wbraid dclid gad_* fbclid msclkid yclid"
                                     + " ttclid twclid li_fat_id igshid mc_cid mc_eid _ga _gl _hsenc"
-                                    + " _hsmi")
+                                    + " _hsmi srsltid _kx epik")
                             .split(" "));
 
     private TrackingParameters() {}

@@ -173,13 +173,14 @@ class RouteCopiesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "preset: wordpress|GET|a=1; PHPSESSID=2;PHPSESSID.=3;phpsessid=4|PHPSESSID=2",
-                "preset: wordpress|GET|wp.woocommerce_session_1=x; _ga=1|",
-                "preset: wordpress, pass-cookies: a|GET|a=1; b=2; PHPSESSID=3|a=1; PHPSESSID=3",
+                "pass-cookies: PHPSESSID|GET|a=1; PHPSESSID=2;PHPSESSID.=3;phpsessid=4|PHPSESSID=2",
+                "pass-cookies: wp_session_*|GET|wp.session_1=x; _ga=1|",
+                "pass-cookies: a, routes: [{ path: /p, pass-cookies: c }]|GET|a=1; b=2; c=3|a=1;"
+                        + " c=3",
+                "preset: wordpress, pass-cookies: a|GET|a=1; b=2|a=1",
                 "preset: wordpress, pass-cookies: '*'|GET|a=1; b=2|a=1; b=2",
                 "preset: wordpress|POST|a=1|a=1",
                 "preset: wordpress|GET|a=1; wordpress_logged_in_1=2|a=1; wordpress_logged_in_1=2",
-                "preset: magento|GET|a=1; form_key=2|form_key=2",
                 "preset: drupal|GET|a=1; none=2|",
                 "preset: nextjs|GET|a=1|a=1",
             })

@@ -525,7 +525,8 @@ final class SitesReaderTest {
                 "redirect: new.example|must be a path or URL",
                 "redirect: /a 200|the status must be 301, 302, 303, 307 or 308",
                 "rewrite: https://a/|must be a path, such as /new/**",
-                "preset: joomla|must be wordpress, magento, drupal or nextjs",
+                "preset: joomla|must be wordpress, drupal or nextjs",
+                "preset: magento|Magento needs ESI, which is not supported; must be wordpress",
                 "deny: example.com|must be an address or a range",
             })
     void rejectsInvalidRules(String rule, String message) throws Exception {
@@ -544,14 +545,13 @@ final class SitesReaderTest {
                 "wordpress|/wp-login.php||false",
                 "wordpress|/?p=1&preview=true||false",
                 "wordpress|/wp-content/a.css|_ga=1|true",
-                "magento|/shoes.html||true",
-                "magento|/shoes.html|X-Magento-Vary=9a|false",
-                "magento|/checkout||false",
-                "magento|/customer/account||false",
                 "drupal|/node/1|_ga=1|true",
                 "drupal|/node/1|SSESS5f=1|false",
+                "drupal|/admin||false",
+                "drupal|/admin/content||false",
                 "drupal|/user/login||false",
-                "nextjs|/|a=b|true",
+                "nextjs|/||true",
+                "nextjs|/|a=b|false",
                 "nextjs|/|__prerender_bypass=1|false",
             })
     void aPresetKnowsWhatAnApplicationKeepsForOneVisitor(
