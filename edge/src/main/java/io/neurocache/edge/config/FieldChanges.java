@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -81,7 +82,17 @@ public record FieldChanges(List<String> names, Fields added) {
             });
             changes = changes.and(of(own));
         }
-        return changes;
+        // Other caches must know which fields of the request the values come from.
+        String vary =
+                changes.variables(_ -> true)
+                        .filter(name -> RequestValues.isPersonal(name) && !name.startsWith("ssl_"))
+                        .map(name ->
+                                name.startsWith("http_")
+                                        ? name.substring(5).replace('_', '-')
+                                        : "cookie")
+                        .distinct()
+                        .collect(Collectors.joining(", "));
+        return changes.and(of(Map.of("+Vary", vary)));
     }
 
     /** Reads the changes of a rule. Only {@code headers} may have statuses. */

@@ -84,7 +84,8 @@ public record UrlMap(Route route, String authority, String base) {
         Matcher absolute = ABSOLUTE.matcher(url);
         boolean isAbsolute = absolute.matches();
         String sent = isAbsolute ? absolute.group(3) : url;
-        String path = sent.startsWith("/") ? UrlPath.withoutDotSegments(sent) : null;
+        // Servers that drop a fragment would find a dot segment in "/..#".
+        String path = sent.matches("/[^#\\t]*") ? UrlPath.withoutDotSegments(sent) : null;
         UrlChange rewrite = route.rewrite();
         if (path == null
                 || (isAbsolute && !isSame(absolute.group(2), authority))

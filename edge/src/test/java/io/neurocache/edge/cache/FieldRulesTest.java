@@ -9,14 +9,21 @@ import io.neurocache.edge.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.edge.upstream.ClientRequest;
+import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +119,22 @@ class FieldRulesTest {
     }
 
     @Test
+    void aPeerGetsNoValueThatItAddsItself() throws Exception {
+        start(RouteKey.REQUEST_HEADERS, Map.of("+X-A", "edge", "+X-B", "edge"));
+        RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.of("X-A", "own"));
+        ClientRequest client =
+                CacheRequest.ofPage(rig.edge().routes(), head, "http", UrlPath.of("/p"), 0, null)
+                        .client(Visitor.none("http"));
+        UpstreamRequestBuilder requests = new UpstreamRequestBuilder(() -> "cluster");
+
+        Fields sent =
+                Objects.requireNonNull(requests.toPeers(client, requests.shared(client, null)))
+                        .fields();
+        assertEquals(List.of("own"), sent.all("X-A"));
+        assertEquals(List.of(), sent.all("X-B"));
+    }
+
+    @Test
     void eachResponseHasTheValuesOfItsOwnRequest() throws Exception {
         start(
                 RouteKey.HEADERS,
@@ -129,6 +152,7 @@ class FieldRulesTest {
             assertTrue(response.contains("Link: <" + from + ">\r\n"), response);
             assertTrue(response.matches("(?s).*X-Id: \\p{XDigit}{16}\r\n.*"), response);
             assertTrue(response.contains("max-age=999"), response);
+            assertTrue(response.contains("Vary: origin\r\n"), response);
         }
         assertEquals(1, origin.requests().size());
         String missing = rig.ask("GET", "a", "/missing");

@@ -129,6 +129,7 @@ final class UrlMapTest {
                 "http://app/base||Destination|https://other/b|removed",
                 "http://app/base||Destination|/..%2fb|removed",
                 "http://app/base||Destination|../b|removed",
+                "http://app/base||Destination|/..#|removed",
                 "http://app|/dav/** /pub/**|Destination|/private/b|removed",
                 "http://app|/dav/** /pub/**|Destination|/dav/%2e%2e/b|removed",
                 "http://app/x||If|<https://shop/a> (<urn:1>) </b> ([\"e\"])|<http://host/x/a>"
