@@ -39,7 +39,7 @@ class ArchitectureTest {
                     http:
                     glob: http
                     address: http
-                    rules: http
+                    rules: http glob
                     coherence: http rules
                     config: http glob address rules coherence
                     exchange: http address config

@@ -22,6 +22,7 @@ import io.neurocache.edge.fill.FillResult;
 import io.neurocache.edge.fill.StaleResponse;
 import io.neurocache.edge.fill.StaleResponse.Fallback;
 import io.neurocache.edge.fill.WaitingRequest;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheControl;
@@ -147,7 +148,7 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         CacheControl.Request directives = CacheControl.ofRequest(head().fields());
         Verdict verdict = head.verdict(cluster.activePurges(), key());
         long now = cache.clock.millis();
-        Freshness stored = head.freshness().forRequest(head().fields());
+        Freshness stored = head.freshness().forRequest(unkeyedFields());
         Freshness freshness =
                 verdict == Verdict.SOFT_PURGED
                         ? stored.staleFrom(head.softPurgeMillis(cluster.activePurges(), key()))
@@ -535,6 +536,11 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     @Override
     public RequestHead head() {
         return request.head();
+    }
+
+    @Override
+    public Fields unkeyedFields() {
+        return request.storePolicy().keyFields().removeFrom(head().fields());
     }
 
     @Override

@@ -65,7 +65,8 @@ final class OriginRecorder {
         Storability.Reason known =
                 reason == null ? reasonOf(exchange, cacheRequest, response) : reason;
         if (known != null) {
-            Fields request = cacheRequest.head().fields();
+            Fields request =
+                    cacheRequest.storePolicy().keyFields().removeFrom(cacheRequest.head().fields());
             history.responded(
                     cacheRequest.key(),
                     OriginResponse.notStored(times(sinceNanos), upstream, known, request, response),

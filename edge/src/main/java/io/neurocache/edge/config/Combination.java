@@ -2,10 +2,12 @@ package io.neurocache.edge.config;
 
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.rules.KeyFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,11 +109,21 @@ final class Combination {
 
     /** Returns the filter for the cookies that any rule names; null if no rule names any. */
     @Nullable CookieFilter cookieFilter() {
-        List<Glob> names = all(RouteKey.PASS_COOKIES).stream().flatMap(List::stream).toList();
-        return names.isEmpty()
+        List<Glob> passed = joined(RouteKey.PASS_COOKIES);
+        List<Glob> keyed = joined(RouteKey.KEY_COOKIES);
+        Stream<Glob> named = passed.stream().filter(name -> !name.pattern().equals("none"));
+        return passed.isEmpty() && keyed.isEmpty()
                 ? null
-                : new CookieFilter(
-                        names.stream().filter(name -> !name.pattern().equals("none")).toList());
+                : new CookieFilter(Stream.concat(named, keyed.stream()).toList(), !keyed.isEmpty());
+    }
+
+    /** Returns the fields and cookies that any rule makes part of the key. */
+    KeyFields keyFields() {
+        return new KeyFields(joined(RouteKey.KEY_HEADERS), joined(RouteKey.KEY_COOKIES));
+    }
+
+    private <T> List<T> joined(RouteKey<List<T>> key) {
+        return all(key).stream().flatMap(List::stream).toList();
     }
 
     /** Returns the changes to responses with a status. The first rule that sets a field counts. */

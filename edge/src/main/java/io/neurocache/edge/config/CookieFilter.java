@@ -3,18 +3,20 @@ package io.neurocache.edge.config;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.StringJoiner;
 
 /**
  * Removes all cookies but those with some names. Names count as they are written, so a cookie that
  * an application reads under another name never passes in its place.
  *
- * <p>Takes linear time.
+ * <p>Takes linear time, apart from sorting.
  *
  * @param names the patterns of those that pass
+ * @param isSorted whether to order them by name, so that their order does not split the cache
  */
-public record CookieFilter(List<Glob> names) {
+public record CookieFilter(List<Glob> names, boolean isSorted) {
     private static final String COOKIE = "Cookie";
 
     public CookieFilter {
@@ -26,7 +28,7 @@ public record CookieFilter(List<Glob> names) {
         if (!request.contains(COOKIE)) {
             return request;
         }
-        StringJoiner kept = new StringJoiner("; ");
+        List<String> kept = new ArrayList<>();
         for (String line : request.all(COOKIE)) {
             for (String pair : line.split(";", -1)) {
                 String cookie = Tokens.trim(pair);
@@ -35,8 +37,12 @@ public record CookieFilter(List<Glob> names) {
                 }
             }
         }
+        if (isSorted) {
+            // Stable: of two cookies with one name, applications take the first or the last.
+            kept.sort(Comparator.comparing(cookie -> cookie.substring(0, cookie.indexOf('='))));
+        }
         Fields.Builder fields = request.toBuilder().remove(COOKIE);
-        return (kept.length() == 0 ? fields : fields.add(COOKIE, kept.toString())).build();
+        return (kept.isEmpty() ? fields : fields.add(COOKIE, String.join("; ", kept))).build();
     }
 
     private boolean passes(String cookie) {

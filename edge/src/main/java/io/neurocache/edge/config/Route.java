@@ -4,6 +4,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.KeyFields;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.rules.StorePolicy.Caching;
 import io.neurocache.edge.rules.StorePolicy.Compression;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
@@ -116,7 +118,7 @@ public final class Route {
                         rules.all(RouteKey.DENY),
                         rules.all(RouteKey.BASIC_AUTH),
                         rules.all(RouteKey.RATE_LIMIT));
-        storePolicy = newStorePolicy();
+        storePolicy = newStorePolicy(rules.keyFields());
         keyNormalizer =
                 new KeyNormalizer(
                         get(RouteKey.IGNORE_QUERY),
@@ -147,7 +149,7 @@ public final class Route {
                 new OriginCost(price.perGb(), price.perMillionRequests(), find(RouteKey.BUSY)));
     }
 
-    private StorePolicy newStorePolicy() {
+    private StorePolicy newStorePolicy(KeyFields keyFields) {
         Duration ttl = find(RouteKey.TTL);
         Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
         Map<Integer, Long> byStatus = new HashMap<>();
@@ -163,7 +165,9 @@ public final class Route {
                         : ttl == null ? Caching.AS_STATED : Caching.FIXED_TTL,
                 get(RouteKey.COMPRESS) ? Compression.ON : Compression.OFF,
                 byStatus,
-                get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds());
+                get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds(),
+                Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
+                keyFields);
     }
 
     private long newIdentity(List<String> distinctions, List<String> hosts) {
@@ -177,11 +181,17 @@ public final class Route {
                         requestFields.added(),
                         cookieFilter == null ? "" : cookieFilter.names(),
                         distinctions);
+        KeyFields keyFields = storePolicy.keyFields();
+        List<StorePolicy.Directive> ignored = get(RouteKey.IGNORE_CACHE_CONTROL);
         // Under other rules for keys, a purge of one of the URLs that share a response would miss
         // it.
         String text =
                 parts
                         + (get(RouteKey.MAP_URLS) ? "" : " unmapped")
+                        + (keyFields.equals(KeyFields.NONE)
+                                ? ""
+                                : " " + keyFields.names() + keyFields.cookies())
+                        + (ignored.isEmpty() ? "" : " " + ignored)
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         return Math.max(1, ByteBuffer.wrap(Sha256.of(text)).getLong() >>> 16);

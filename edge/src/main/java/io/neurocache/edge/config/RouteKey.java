@@ -11,7 +11,9 @@ import io.neurocache.edge.config.Route.WhenPartitioned;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.rules.KeyFields;
 import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.rules.StorePolicy.Directive;
 import io.neurocache.edge.rules.StorePolicy.SetCookie;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -221,6 +223,29 @@ public final class RouteKey<T> {
      */
     public static final RouteKey<List<Glob>> PASS_COOKIES =
             list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
+
+    /** The cookies whose values select the stored response. They pass, too. */
+    public static final RouteKey<List<Glob>> KEY_COOKIES =
+            list("key-cookies", 64, Glob::ofText).addingUp(Match.POSSIBLE).scope(Scope.OWN_ORIGIN);
+
+    /** The header fields whose values select the stored response. */
+    public static final RouteKey<List<String>> KEY_HEADERS =
+            list("key-headers", 8, KeyFields::name).addingUp(Match.POSSIBLE);
+
+    /** The directives of responses that do not count. */
+    public static final RouteKey<List<Directive>> IGNORE_CACHE_CONTROL =
+            new RouteKey<List<Directive>>(
+                            "ignore-cache-control",
+                            (from, key, _) ->
+                                    from.scalars(key, RouteKey::directives).stream()
+                                            .flatMap(List::stream)
+                                            .distinct()
+                                            .sorted()
+                                            .toList())
+                    .byDefault(List.of())
+                    .shownAs(ignored -> ignored.isEmpty() ? "off" : text(ignored))
+                    .scope(Scope.OWN_ORIGIN)
+                    .opensUnless(List::isEmpty);
 
     /** Which parameters of the query do not select the stored response. */
     public static final RouteKey<List<Parameters>> IGNORE_QUERY =
@@ -475,6 +500,21 @@ public final class RouteKey<T> {
         Check.argument(
                 status.matches("[2-5](xx|\\d\\d)"), "the key must be a status, such as 404 or 3xx");
         return lifetime(text);
+    }
+
+    private static List<Directive> directives(String text) {
+        return switch (text) {
+            case "on" -> List.of(Directive.NO_CACHE, Directive.MUST_REVALIDATE);
+            case "off" -> List.of();
+            case "no-cache" -> List.of(Directive.NO_CACHE);
+            case "no-store" -> List.of(Directive.NO_STORE);
+            case "private" -> List.of(Directive.PRIVATE);
+            case "must-revalidate" -> List.of(Directive.MUST_REVALIDATE);
+            default ->
+                    throw new IllegalArgumentException(
+                            "must be on, off, or a list of no-cache, no-store, private and"
+                                    + " must-revalidate");
+        };
     }
 
     private static Integer number(String text, int max) {

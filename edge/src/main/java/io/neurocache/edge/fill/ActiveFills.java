@@ -101,7 +101,7 @@ public final class ActiveFills {
                 long startMillis) {
             ResponseTimes times =
                     new ResponseTimes(startMillis, Math.max(startMillis, clock.millis()));
-            Fields fields = request.head().fields();
+            Fields fields = request.storePolicy().keyFields().removeFrom(request.head().fields());
             history.responded(
                     request.key(),
                     OriginResponse.notStored(times, upstream, reason, fields, head),

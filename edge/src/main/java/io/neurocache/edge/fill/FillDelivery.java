@@ -49,7 +49,7 @@ final class FillDelivery {
     /** Streams it to one joined request, or retries that request if it may not share it. */
     void share(WaitingRequest joined, FillResponse response, ResponseSource source) {
         if (response.isOverflowing()
-                || !response.isServableTo(joined.head().fields())
+                || !response.isServableTo(joined.unkeyedFields())
                 || !purgeGuard.isCurrent()) {
             joined.retry();
         } else {
@@ -84,7 +84,7 @@ final class FillDelivery {
         waiting.takeAll(
                 initiator -> serve(initiator, validated, source, CacheStatus.Sharing.NONE),
                 joined -> {
-                    if (isCurrent && validated.isServableTo(joined.head().fields())) {
+                    if (isCurrent && validated.isServableTo(joined)) {
                         serve(joined, validated, source, CacheStatus.Sharing.COLLAPSED);
                     } else {
                         joined.retry();

@@ -192,11 +192,12 @@ final class Validation implements AutoCloseable {
             this.vary = vary;
         }
 
-        /** Returns whether a joined request with these fields may get it. */
-        boolean isServableTo(Fields joined) {
-            Freshness freshness = StoredHead.of(meta).freshness().forRequest(joined);
+        /** Returns whether a joined request may get it. */
+        boolean isServableTo(WaitingRequest joined) {
+            Freshness freshness =
+                    StoredHead.of(meta).freshness().forRequest(joined.unkeyedFields());
             return vary != null
-                    && vary.matches(joined)
+                    && vary.matches(joined.head().fields())
                     && freshness.isServable(shared.clock().millis());
         }
 

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.Storability;
@@ -27,6 +28,9 @@ public interface WaitingRequest {
 
     /** Returns the request as the client sent it. */
     RequestHead head();
+
+    /** Returns its fields without those that the route has made part of the key. */
+    Fields unkeyedFields();
 
     EventLoop eventLoop();
 

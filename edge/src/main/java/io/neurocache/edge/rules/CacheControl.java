@@ -96,6 +96,31 @@ public final class CacheControl {
             noCacheFields = List.copyOf(noCacheFields);
             privateFields = List.copyOf(privateFields);
         }
+
+        /** Returns whether the response may be served to others without validation. */
+        boolean allowsReuse() {
+            return (!noStore || mustUnderstand) && !noCache && !isPrivate;
+        }
+
+        /** Returns a copy without some directives. Those that name fields stay. */
+        Response without(Set<StorePolicy.Directive> ignored) {
+            boolean revalidates = !ignored.contains(StorePolicy.Directive.MUST_REVALIDATE);
+            return new Response(
+                    noStore && !ignored.contains(StorePolicy.Directive.NO_STORE),
+                    noCache && !ignored.contains(StorePolicy.Directive.NO_CACHE),
+                    noCacheFields,
+                    isPrivate && !ignored.contains(StorePolicy.Directive.PRIVATE),
+                    privateFields,
+                    isPublic,
+                    mustRevalidate && revalidates,
+                    proxyRevalidate && revalidates,
+                    mustUnderstand,
+                    maxAge,
+                    sharedMaxAge,
+                    staleWhileRevalidate,
+                    staleIfError,
+                    targeted);
+        }
     }
 
     /** Parses the directives of a request. Without any, {@code Pragma: no-cache} counts (§5.4). */

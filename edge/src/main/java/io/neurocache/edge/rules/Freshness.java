@@ -58,6 +58,8 @@ public record Freshness(
         FIXED('f'),
         /** The route's {@code default-ttl}. */
         DEFAULT('d'),
+        /** The origin or the route stated it, and the route ignores what forbids reuse. */
+        OVERRIDDEN('o'),
         /** There is no lifetime: the response is always stale. */
         NONE('n');
 
@@ -74,7 +76,7 @@ public record Freshness(
 
         /** Returns whether the lifetime is for responses that are not marked as public. */
         boolean isAssumed() {
-            return this == HEURISTIC || this == DEFAULT;
+            return this == HEURISTIC || this == DEFAULT || this == OVERRIDDEN;
         }
 
         private static @Nullable Source of(int code) {
@@ -84,6 +86,7 @@ public record Freshness(
                 case 'h' -> HEURISTIC;
                 case 'f' -> FIXED;
                 case 'd' -> DEFAULT;
+                case 'o' -> OVERRIDDEN;
                 case 'n' -> NONE;
                 default -> null;
             };
@@ -131,7 +134,7 @@ public record Freshness(
 
     static Freshness of(
             ResponseHead response,
-            CacheControl.Response directives,
+            CacheControl.Response sent,
             ResponseTimes responseTimes,
             StorePolicy policy) {
         Fields fields = response.fields();
@@ -139,7 +142,10 @@ public record Freshness(
         long receivedDate = HttpDate.parse(fields, "Date", now);
         // A recipient with a clock uses its own time if Date is missing (RFC 9110 §6.6.1).
         long dateValue = receivedDate == HttpDate.INVALID ? wholeSecond(now) : receivedDate;
-        Lifetime lifetime = lifetime(response, directives, dateValue, now, policy);
+        Lifetime lifetime = lifetime(response, sent, dateValue, now, policy);
+        // An estimate, or the short lifetime of an error, overrides nothing.
+        boolean isStated = lifetime.millis() > 0 && lifetime.source() != Source.HEURISTIC;
+        CacheControl.Response directives = isStated ? sent.without(policy.ignored()) : sent;
         boolean explicitlyForbidden =
                 directives.mustRevalidate() || directives.proxyRevalidate() || directives.noCache();
         // RFC 9111 §4.2.4 never serves a response with s-maxage stale. But many sites send
@@ -157,7 +163,9 @@ public record Freshness(
                 explicitlyForbidden ? 0 : directives.staleIfError(),
                 directives.noCache(),
                 explicitlyForbidden || shared,
-                lifetime.source());
+                directives.allowsReuse() && !sent.allowsReuse()
+                        ? Source.OVERRIDDEN
+                        : lifetime.source());
     }
 
     private record Lifetime(long millis, Source source) {

@@ -152,12 +152,14 @@ public final class Storability {
     /** Decides whether to store a response whose head has arrived. */
     public static Decision decide(
             RequestHead request,
-            ResponseHead response,
+            ResponseHead received,
             ResponseTimes responseTimes,
             StorePolicy policy) {
         if (policy.caching() == StorePolicy.Caching.OFF) {
             return new DoNotStore(Reason.CACHE_OFF);
         }
+        ResponseHead response =
+                received.withFields(policy.keyFields().addToVary(received.fields()));
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
         Reason reason = forbiddenByRequest(request, response);
@@ -165,7 +167,8 @@ public final class Storability {
                 reason != null
                         ? reason
                         : forbiddenByResponse(request, response, directives, freshness);
-        reason = reason != null ? reason : forbiddenByCredentials(request, directives, freshness);
+        Fields unkeyed = policy.keyFields().removeFrom(request.fields());
+        reason = reason != null ? reason : forbiddenByCredentials(unkeyed, directives, freshness);
         if (reason != null) {
             return new DoNotStore(reason);
         }
@@ -173,6 +176,7 @@ public final class Storability {
         boolean mayStoreCookie =
                 policy.setCookie() == StorePolicy.SetCookie.STORE
                         && freshness.source() != Freshness.Source.HEURISTIC
+                        && freshness.source() != Freshness.Source.OVERRIDDEN
                         && isEverFresh(freshness);
         if (toStore.contains("Set-Cookie") && !mayStoreCookie) {
             return new DoNotStore(Reason.SET_COOKIE);
@@ -203,7 +207,7 @@ public final class Storability {
     }
 
     private static @Nullable Reason forbiddenByCredentials(
-            RequestHead request, CacheControl.Response directives, Freshness freshness) {
+            Fields request, CacheControl.Response directives, Freshness freshness) {
         // Nor is it stored to be validated: a date does not distinguish the files of two users, and
         // stale responses are served while the origin is down.
         boolean isStated = !freshness.source().isAssumed() && isEverFresh(freshness);
@@ -211,10 +215,10 @@ public final class Storability {
                 directives.isPublic()
                         || directives.mustRevalidate()
                         || directives.sharedMaxAge() != CacheControl.ABSENT;
-        if (request.fields().contains("Authorization") && !(shareable && isStated)) {
+        if (request.contains("Authorization") && !(shareable && isStated)) {
             return Reason.AUTHORIZATION;
         }
-        return isStated || Credentials.find(request.fields()) == null ? null : Reason.CREDENTIAL;
+        return isStated || Credentials.find(request) == null ? null : Reason.CREDENTIAL;
     }
 
     private static @Nullable Reason forbiddenByResponse(
@@ -236,10 +240,11 @@ public final class Storability {
         if (directives.mustUnderstand() && !StatusCodes.isUnderstood(status)) {
             return Reason.NOT_UNDERSTOOD;
         }
-        if (directives.noStore() && !directives.mustUnderstand()) {
+        boolean isOverridden = freshness.source() == Freshness.Source.OVERRIDDEN;
+        if (directives.noStore() && !directives.mustUnderstand() && !isOverridden) {
             return Reason.NO_STORE;
         }
-        if (directives.isPrivate()) {
+        if (directives.isPrivate() && !isOverridden) {
             return Reason.PRIVATE;
         }
         if (isStream(response.fields())) {
@@ -271,6 +276,7 @@ public final class Storability {
                 freshness.source().isExplicit()
                         || freshness.source() == Freshness.Source.FIXED
                         || freshness.source() == Freshness.Source.DEFAULT
+                        || freshness.source() == Freshness.Source.OVERRIDDEN
                         || directives.isPublic()
                         || StatusCodes.isHeuristicallyCacheable(response.status());
         if (!cacheable) {

@@ -1,6 +1,7 @@
 package io.neurocache.edge.rules;
 
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     states
  * @param staleWhileRevalidateSeconds how long a stale response is served while it is revalidated,
  *     unless the response says so itself
+ * @param ignored the directives of responses that do not count if there is a lifetime
+ * @param keyFields what selects a response besides its own Vary
  */
 public record StorePolicy(
         long ttlSeconds,
@@ -24,7 +27,9 @@ public record StorePolicy(
         Caching caching,
         Compression compression,
         Map<Integer, Long> ttlByStatus,
-        long staleWhileRevalidateSeconds) {
+        long staleWhileRevalidateSeconds,
+        Set<Directive> ignored,
+        KeyFields keyFields) {
     /**
      * Estimates the lifetime: a tenth of the time since Last-Modified, at most a day (RFC 9111
      * §4.2.2).
@@ -53,15 +58,46 @@ public record StorePolicy(
 
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);
+        ignored = Set.copyOf(ignored);
         if (ttlSeconds < ESTIMATED || errorTtlMillis < 0 || staleWhileRevalidateSeconds < 0) {
             throw new IllegalArgumentException("a default lifetime must not be negative");
         }
+    }
+
+    /** Creates a policy that follows Cache-Control and Vary. */
+    public StorePolicy(
+            long ttlSeconds,
+            long errorTtlMillis,
+            SetCookie setCookie,
+            Caching caching,
+            Compression compression,
+            Map<Integer, Long> ttlByStatus,
+            long staleWhileRevalidateSeconds) {
+        this(
+                ttlSeconds,
+                errorTtlMillis,
+                setCookie,
+                caching,
+                compression,
+                ttlByStatus,
+                staleWhileRevalidateSeconds,
+                Set.of(),
+                KeyFields.NONE);
     }
 
     /** Returns the lifetime of responses with a status in seconds, or null if it has none. */
     @Nullable Long ttlSeconds(int status) {
         Long exact = ttlByStatus.get(status);
         return exact == null ? ttlByStatus.get(status / 100) : exact;
+    }
+
+    /** A directive of responses that the operator may override. */
+    public enum Directive {
+        NO_CACHE,
+        NO_STORE,
+        PRIVATE,
+        /** Includes proxy-revalidate. */
+        MUST_REVALIDATE
     }
 
     /** Whether and how long responses are cached. */

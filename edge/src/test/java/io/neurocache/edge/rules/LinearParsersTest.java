@@ -116,7 +116,7 @@ class LinearParsersTest {
         parsers.put(
                 "session cookies",
                 text -> SessionCookie.removeFrom(Fields.of("Cookie", text + SessionCookie.PREFIX)));
-        CookieFilter filter = new CookieFilter(List.of(Glob.ofText("*a*b")));
+        CookieFilter filter = new CookieFilter(List.of(Glob.ofText("*a*b")), false);
         parsers.put("cookies that pass", text -> filter.apply(Fields.of("Cookie", text)));
         for (NamedPattern.Place place : NamedPattern.Place.values()) {
             NamedPattern condition = new NamedPattern(place, Glob.ofText("a"), Glob.ofText("*a*b"));

@@ -262,7 +262,7 @@ record Diagnosis(
                 case EXPLICIT -> CACHE_CONTROL;
                 case EXPIRES -> EXPIRES;
                 case HEURISTIC -> copy.status() < FIRST_ERROR ? ESTIMATED : ERROR;
-                case FIXED, DEFAULT, NONE -> ROUTE;
+                case FIXED, DEFAULT, OVERRIDDEN, NONE -> ROUTE;
             };
         }
 

@@ -1,0 +1,74 @@
+package io.neurocache.edge.rules;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UpstreamFields;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The fields and cookies that the operator has made part of the cache key. They are added to Vary,
+ * so their values select variants of one URL, for purges and peers as for clients.
+ *
+ * @param names of header fields
+ * @param cookies patterns for names. The whole Cookie field selects, so the caller removes those
+ *     that the origin does not need
+ */
+public record KeyFields(List<String> names, List<Glob> cookies) {
+    public static final KeyFields NONE = new KeyFields(List.of(), List.of());
+
+    private static final String COOKIE = "Cookie";
+
+    public KeyFields {
+        names = List.copyOf(names);
+        cookies = List.copyOf(cookies);
+    }
+
+    /**
+     * Checks the name of a field.
+     *
+     * @throws IllegalArgumentException if it cannot select a response
+     */
+    public static String name(String text) {
+        Check.argument(!text.equalsIgnoreCase(COOKIE), "name the cookies in key-cookies");
+        Check.argument(
+                Tokens.isToken(text)
+                        && UpstreamFields.isShared(text)
+                        && !Set.of("*", "authorization", "via").contains(Tokens.lower(text)),
+                "must be a field that the origin gets from the client, such as X-Device, but not"
+                        + " Authorization");
+        return text;
+    }
+
+    /** Returns the fields of a response with these in Vary. */
+    Fields addToVary(Fields response) {
+        Fields fields = cookies.isEmpty() ? response : CompressionRules.withVary(response, COOKIE);
+        for (String name : names) {
+            fields = CompressionRules.withVary(fields, name);
+        }
+        return fields;
+    }
+
+    /**
+     * Returns the fields of a request without these. Only the rest can be a credential whose
+     * response reaches others.
+     */
+    public Fields removeFrom(Fields request) {
+        if (names.isEmpty() && cookies.isEmpty()) {
+            return request;
+        }
+        Fields.Builder rest = request.toBuilder().remove(COOKIE);
+        names.forEach(rest::remove);
+        for (String line : request.all(COOKIE)) {
+            for (String pair : line.split(";", -1)) {
+                String name = Tokens.trim(pair.split("=", 2)[0]);
+                if (cookies.stream().noneMatch(cookie -> cookie.matches(name))) {
+                    rest.add(COOKIE, Tokens.trim(pair));
+                }
+            }
+        }
+        return rest.build();
+    }
+}
