@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * and the worker milliseconds. So addresses take turns, and a task ends with its connection, whose
  * number {@link PendingHandshakes} limits.
  *
- * <p>The newest task of an address runs first. The oldest is about to be displaced, and closing a
- * connection whose task runs blocks the event loop on the lock of its engine.
+ * <p>The newest task of an address runs first. The oldest is about to be displaced.
  *
  * <p>Safe from any thread.
  */

@@ -66,7 +66,7 @@ public final class PendingHandshakes {
         if (waiting.containsKey(channel)) {
             completed(channel);
             log.debug("{} closed: {}", channel.remoteAddress(), reason);
-            // Not through the TLS handler, which would wait for its task to send an alert.
+            // Not through the TLS handler, which would wait for the client to take an alert.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             var _ = first == null ? channel.close() : first.close();
         }

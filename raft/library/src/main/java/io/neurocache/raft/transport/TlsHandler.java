@@ -2,9 +2,11 @@ package io.neurocache.raft.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -14,10 +16,29 @@ import org.slf4j.LoggerFactory;
 final class TlsHandler extends SslHandler {
     private static final Logger log = LoggerFactory.getLogger(TlsHandler.class);
 
+    /** The tasks that wait or run. One that runs holds the lock of the engine. */
+    private final AtomicInteger openTasks;
+
     private long bytesLeft = Long.MAX_VALUE;
 
     TlsHandler(SSLEngine engine, Executor tasks) {
-        super(engine, tasks);
+        this(engine, tasks, new AtomicInteger());
+    }
+
+    private TlsHandler(SSLEngine engine, Executor tasks, AtomicInteger openTasks) {
+        super(
+                engine,
+                task -> {
+                    openTasks.incrementAndGet();
+                    tasks.execute(() -> {
+                        try {
+                            task.run();
+                        } finally {
+                            openTasks.decrementAndGet();
+                        }
+                    });
+                });
+        this.openTasks = openTasks;
         setHandshakeTimeoutMillis(PendingHandshakes.HANDSHAKE_MILLIS);
     }
 
@@ -40,6 +61,32 @@ final class TlsHandler extends SslHandler {
             super.decode(ctx, in, out);
         }
         bytesLeft -= available - in.readableBytes();
+    }
+
+    /**
+     * Sends no alert beside a task: the event loop would wait for it, as long as a client likes.
+     */
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) throws Exception {
+        if (isEngineBusy()) {
+            var _ = ctx.close(promise);
+        } else {
+            super.close(ctx, promise);
+        }
+    }
+
+    /** Leaves the engine alone beside a task, like {@link #close}. */
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+        if (isEngineBusy()) {
+            ctx.fireChannelInactive();
+        } else {
+            super.channelInactive(ctx);
+        }
+    }
+
+    private boolean isEngineBusy() {
+        return openTasks.get() > 0 && !handshakeFuture().isDone();
     }
 
     /** A task may fail after the connection has closed, when no gate follows any more. */

@@ -8,8 +8,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -19,10 +21,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients without a certificate can make a port hold while its TLS thread is busy. */
 class PortPipelinesTest {
@@ -103,6 +108,24 @@ class PortPipelinesTest {
         channels.getLast().runPendingTasks();
 
         assertFalse(channels.getLast().outboundMessages().isEmpty());
+    }
+
+    /** A client can make a task take 100 ms, in which it holds the lock of the engine. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConnectionEndsWithoutTheEngineWhileItsTaskMayRun(boolean isReset) {
+        EmbeddedChannel channel = sendHello("192.0.2.1");
+        SSLEngine engine = channel.pipeline().get(TlsHandler.class).engine();
+
+        if (isReset) {
+            channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+        } else {
+            channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        }
+        channel.runPendingTasks();
+
+        assertFalse(channel.isOpen());
+        assertFalse(engine.isOutboundDone() || engine.isInboundDone());
     }
 
     @Test
