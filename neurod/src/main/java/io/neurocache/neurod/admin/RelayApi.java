@@ -15,10 +15,11 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.http.Query;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
+import io.neurocache.neurod.http.StreamedResponse;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.wire.ByteSink;
-import io.neurocache.raft.wire.Frames;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,10 +34,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -156,23 +156,26 @@ final class RelayApi {
                     String edge =
                             find(members, each -> each.edge().equals(query.text("to"))).edge();
                     request.uri(URI.create("https://" + connectable(edge) + path));
-                    HttpResponse<byte[]> response = fetch(request.build(), timeout);
-                    String type =
-                            response.headers().firstValue("Content-Type").orElse(Responses.TEXT);
-                    Responses.send(
-                            exchange, response.statusCode(), type, response.body(), Fields.EMPTY);
+                    fetch(request.timeout(timeout).build(), timeout, exchange);
                 });
     }
 
-    private HttpResponse<byte[]> fetch(HttpRequest request, Duration timeout)
+    private void fetch(HttpRequest request, Duration timeout, Exchange exchange)
             throws IOException, InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
         HttpClient client = HttpClient.newBuilder().sslContext(trustingMembers()).build();
+        // The request's own timeout ends with the head of the response.
+        Future<?> limit =
+                exchange.eventLoop()
+                        .schedule(client::shutdownNow, timeout.toNanos(), TimeUnit.NANOSECONDS);
         try {
-            var body = BodyHandlers.limiting(BodyHandlers.ofByteArray(), Frames.MAX_BYTES);
-            return client.sendAsync(request, body).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
+            String type = response.headers().firstValue("Content-Type").orElse(Responses.TEXT);
+            StreamedResponse.send(exchange, response.statusCode(), type, response.body(), end);
+        } catch (IOException e) {
             throw new IOException(request.uri().getAuthority() + " does not respond", e);
         } finally {
+            limit.cancel(false);
             client.shutdownNow();
         }
     }

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.events.journal;
+package io.neurocache.neurod.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A client that records what it receives and can stop reading. The methods of {@link Exchange} run
  * on its event loop, the others on the test's thread.
  */
-final class FakeExchange implements Exchange {
+public final class FakeExchange implements Exchange {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private final RequestHead request;
@@ -42,7 +42,7 @@ final class FakeExchange implements Exchange {
     private final AtomicInteger writes = new AtomicInteger();
     private @Nullable Listener listener;
 
-    FakeExchange(EventLoop loop, String method, String target, String... fields) {
+    public FakeExchange(EventLoop loop, String method, String target, String... fields) {
         this.loop = loop;
         this.request = new RequestHead(method, "http", "localhost", target, Fields.of(fields));
     }
@@ -50,16 +50,16 @@ final class FakeExchange implements Exchange {
     // ---- For the test.
 
     /** Runs a task on the event loop, as a server would. */
-    void on(Runnable task) {
+    public void on(Runnable task) {
         loop.execute(task);
     }
 
     /** Stops accepting data. */
-    void stopReading() {
+    public void stopReading() {
         isStuck = true;
     }
 
-    void resumeReading() {
+    public void resumeReading() {
         on(() -> {
             isStuck = false;
             Listener current = listener;
@@ -69,43 +69,43 @@ final class FakeExchange implements Exchange {
         });
     }
 
-    void disconnect() {
+    public void disconnect() {
         on(() -> end(false));
     }
 
-    String body() {
+    public String body() {
         synchronized (body) {
             return body.toString();
         }
     }
 
-    int status() {
+    public int status() {
         ResponseHead sent = head;
         return sent == null ? 0 : sent.status();
     }
 
-    Fields fields() {
+    public Fields fields() {
         ResponseHead sent = head;
         return sent == null ? Fields.EMPTY : sent.fields();
     }
 
-    boolean isEnded() {
+    public boolean isEnded() {
         return isEnded;
     }
 
-    int writes() {
+    public int writes() {
         return writes.get();
     }
 
-    FakeExchange awaitText(String text) {
+    public FakeExchange awaitText(String text) {
         return await(() -> body().contains(text), text);
     }
 
-    FakeExchange awaitEnd() {
+    public FakeExchange awaitEnd() {
         return await(this::isEnded, "the end");
     }
 
-    FakeExchange await(BooleanSupplier condition, String what) {
+    public FakeExchange await(BooleanSupplier condition, String what) {
         long end = System.nanoTime() + DEADLINE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
