@@ -95,6 +95,8 @@ final class Guests implements GuestHandler {
         if (request.invitation.isEmpty() && joiner.isEmpty()) {
             return new Reply("", "", false, joiner.voter().address(), joiner.voter().vote());
         }
+        // Read first: if it changes from here on, the invitation is not found.
+        String secret = joiner.secret().text();
         String rejection = invitations.check(request.invitation, request.node);
         if (rejection.isEmpty()) {
             // Before it costs a use. A mistyped address could also replace the member that has it.
@@ -108,7 +110,12 @@ final class Guests implements GuestHandler {
             }
             rejection = invitations.redeem(request.invitation, request.node);
         }
-        return new Reply(
-                rejection.isEmpty() ? joiner.secret().text() : "", rejection, false, "", "");
+        if (!rejection.isEmpty()) {
+            return new Reply("", rejection, false, "", "");
+        }
+        LOG.info(
+                "gave the cluster's secret for an invitation to {}",
+                Endpoint.parse(request.address));
+        return new Reply(secret, "", false, "", "");
     }
 }

@@ -14,20 +14,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The open invitations of the cluster: one value of the key-value store, which has only hashes.
  * Each change is a compare-and-set, so two nodes cannot both take the last use.
+ *
+ * @param clusterSecret returns what an invitation is exchanged for. When that changes, all
+ *     invitations end
  */
-record Invitations(ClusterStore store, InstantSource clock) {
+record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clusterSecret) {
     static final int MAX_OPEN = 100;
 
     private static final String KEY = "neurocache/invitations";
     private static final int MAX_TRIES = 40;
     private static final long PAUSE_MILLIS = 25;
 
-    /** By the hash of the secret. */
+    /** By {@link #keyOf}. */
     private record Stored(Map<String, Entry> invitations) {}
 
     /** An invitation, and the hashed keys of the nodes that have used it. */
@@ -38,14 +42,14 @@ record Invitations(ClusterStore store, InstantSource clock) {
         long now = clock.millis();
         return change(all -> {
             all.values().removeIf(each -> each.expiresMs <= now);
-            all.putIfAbsent(hash(secret), new Entry(now + ttl.toMillis(), uses, List.of()));
+            all.putIfAbsent(keyOf(secret), new Entry(now + ttl.toMillis(), uses, List.of()));
             return all.size() > MAX_OPEN ? "There are " + MAX_OPEN + " open invitations." : "";
         });
     }
 
     /** Returns whether this cluster has made an invitation, and not dropped it yet. */
     boolean contains(String secret) throws IOException, InterruptedException {
-        return parse(store.read(KEY)).containsKey(hash(secret));
+        return parse(store.read(KEY)).containsKey(keyOf(secret));
     }
 
     /** Returns why a node cannot use an invitation, or "". Writes nothing. */
@@ -63,7 +67,7 @@ record Invitations(ClusterStore store, InstantSource clock) {
     }
 
     private String use(Map<String, Entry> all, String secret, String node) {
-        @Nullable Entry entry = all.get(hash(secret));
+        @Nullable Entry entry = all.get(keyOf(secret));
         if (entry == null) {
             return "The cluster does not know this invitation: it is mistyped or has expired.";
         } else if (entry.expiresMs <= clock.millis()) {
@@ -75,7 +79,7 @@ record Invitations(ClusterStore store, InstantSource clock) {
         }
         List<String> nodes = new ArrayList<>(entry.nodes);
         nodes.add(hash(node));
-        all.put(hash(secret), new Entry(entry.expiresMs, entry.uses, nodes));
+        all.put(keyOf(secret), new Entry(entry.expiresMs, entry.uses, nodes));
         return "";
     }
 
@@ -100,6 +104,10 @@ record Invitations(ClusterStore store, InstantSource clock) {
         return stored instanceof Content.Value(ByteString json)
                 ? new TreeMap<>(AdminJson.read(json.text(), Stored.class).invitations)
                 : new TreeMap<>();
+    }
+
+    private String keyOf(String secret) {
+        return hash(hash(clusterSecret.get()) + secret);
     }
 
     static String hash(String text) {

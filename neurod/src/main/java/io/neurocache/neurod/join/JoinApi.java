@@ -3,6 +3,7 @@ package io.neurocache.neurod.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Consistency;
@@ -64,7 +65,11 @@ public final class JoinApi {
     public JoinApi(Joiner joiner) {
         this.joiner = joiner;
         this.settings = joiner.settings;
-        this.invitations = new Invitations(new ClusterStore(joiner.raft), InstantSource.system());
+        this.invitations =
+                new Invitations(
+                        new ClusterStore(joiner.raft),
+                        InstantSource.system(),
+                        () -> joiner.secret().text());
         joiner.raft.serveGuests(new Guests(joiner, invitations));
     }
 
@@ -159,8 +164,8 @@ public final class JoinApi {
         // Hosts from one disk image have the same secret, but each has a cluster of its own.
         if (isMember
                 && isOwn
-                && (joiner.edges.members().size() > 1
-                        || invitations.contains(invitation.secret()))) {
+                && (joiner.edges.members().size() > 1 || invitations.contains(invitation.secret()))
+                && isListedAt(invitation.server())) {
             return settings.id();
         }
         String loss = body.force ? "" : loss(isMember);
@@ -184,6 +189,18 @@ public final class JoinApi {
         Identity.Reset reset =
                 new Identity.Reset(joiner.random.nextLong(1, Long.MAX_VALUE), secret);
         return joiner.join(List.of(server), security, host, reset);
+    }
+
+    /** A node keeps its secret and its list of members after its removal, and after a recovery. */
+    private boolean isListedAt(Endpoint server) throws RequestException {
+        ClientConfig config =
+                new ClientConfig(List.of(server), Guests.TIMEOUT, joiner.raft.security());
+        try (RaftClient other = new RaftClient(config)) {
+            return other.status().clusterId() == joiner.raft.status().clusterId()
+                    && other.members().stream().anyMatch(each -> each.id() == settings.id());
+        } catch (IOException e) {
+            throw rejection("Cannot reach " + server + " (" + e.getMessage() + ").");
+        }
     }
 
     /** Returns what this node's cluster has that is worth keeping; empty if it is unused. */

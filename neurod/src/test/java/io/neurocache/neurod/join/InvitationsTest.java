@@ -3,6 +3,7 @@ package io.neurocache.neurod.join;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.cluster.client.Endpoint;
@@ -30,8 +31,9 @@ final class InvitationsTest {
     private final Queue<Executable> beforeWrites = new ArrayDeque<>();
     private Content stored = new Content.Absent();
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private String clusterSecret = "old";
     private final Invitations invitations =
-            new Invitations(new ClusterStore(new OneKey()), () -> now);
+            new Invitations(new ClusterStore(new OneKey()), () -> now, () -> clusterSecret);
 
     private final class OneKey extends FakeClusterAccess {
         @Override
@@ -87,6 +89,16 @@ final class InvitationsTest {
         assertEquals("This invitation has expired.", invitations.redeem("secret", "c"));
         assertEquals("This invitation has expired.", invitations.redeem("secret", "b"));
         assertEquals(before, stored);
+    }
+
+    @Test
+    void noInvitationOutlastsTheFirstStepOfARotation() throws Exception {
+        invitations.add("secret", HOUR, 2);
+        invitations.redeem("secret", "b");
+        clusterSecret = "old\nnew";
+
+        assertNotEquals("", invitations.redeem("secret", "b"));
+        assertNotEquals("", invitations.redeem("secret", "c"));
     }
 
     @Test
