@@ -282,7 +282,7 @@ class LoginIT {
     void theNodeOfThisHostNeedsNoOption() throws IOException {
         environment.put("NEURO_DATA_DIR", folder.toString());
         Files.writeString(folder.resolve("address"), start(HttpServer.create(), "ok") + "\n");
-        Path own = Files.writeString(folder.resolve("token"), "own-token\n");
+        Path own = Files.writeString(folder.resolve("local-token"), "own-token\n");
         assertEquals(0, run("", "put a 1"), err);
         assertTrue(seen.getLast().endsWith("/admin/raft?to= Bearer own-token"), seen::toString);
 

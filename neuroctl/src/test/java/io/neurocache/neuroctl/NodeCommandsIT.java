@@ -507,7 +507,7 @@ class NodeCommandsIT {
         Path file = Files.writeString(folder.resolve("secret"), "nc_other\n");
         assertEquals(0, run("logs", "--token-file", file.toString()));
         Path own = Files.createDirectories(folder.resolve("state/neurocache/1"));
-        Files.writeString(own.resolve("token"), "nc_own\n");
+        Files.writeString(own.resolve("local-token"), "nc_own\n");
         environment.put("XDG_STATE_HOME", folder.resolve("state").toString());
         assertEquals(0, run("logs"));
         assertEquals(List.of("Bearer nc_other", "Bearer nc_own"), credentials);

@@ -209,13 +209,24 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Writes the address of the edge, where neuroctl on this host finds it. */
-    void writeAddress(InetSocketAddress edge) {
+    /**
+     * Writes the address and a token for neuroctl on this host.
+     *
+     * @param token valid only until the edge closes: then any user of the host can listen at its
+     *     address, and get it
+     */
+    void writeAddress(InetSocketAddress edge, String token) {
         InetAddress bound = edge.getAddress();
         String host = bound.isAnyLocalAddress() ? "127.0.0.1" : bound.getHostAddress();
         byte[] line = (new HostPort(host, edge.getPort()) + "\n").getBytes(US_ASCII);
         Path file = path.resolve("address");
-        try {
+        try (FileChannel out =
+                FileChannel.open(
+                        path.resolve("local-token"),
+                        Set.of(CREATE, WRITE),
+                        AtomicFiles.mode("rw-------"))) {
+            // In place, which also works on a full disk.
+            out.write(ByteBuffer.wrap((token + "\n").getBytes(US_ASCII)));
             if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), line)) {
                 AtomicFiles.writePublic(file, line);
             }

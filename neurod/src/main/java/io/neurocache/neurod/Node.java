@@ -9,6 +9,7 @@ import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.access.AccessToken;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.config.Routes;
@@ -45,6 +46,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -212,7 +214,9 @@ final class Node implements AutoCloseable {
                     wasConfigured ? settings.routes() : Routes.PENDING,
                     certificates.own(),
                     operators);
-            data.writeAddress(edge.address());
+            String localToken = TokenFile.generate(new SecureRandom());
+            edge.accessControl().tokens().replaceLocal(AccessToken.of(localToken));
+            data.writeAddress(edge.address(), localToken);
             edge.startReporting();
             prediction.followCluster();
 

@@ -56,11 +56,15 @@ final class TokenFile {
         }
     }
 
-    private static void create(Path file, SecureRandom random) throws IOException {
+    /** Returns a new token. */
+    static String generate(SecureRandom random) {
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
-        String text = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
-        AtomicFiles.writeSecret(file, (text + "\n").getBytes(US_ASCII));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    }
+
+    private static void create(Path file, SecureRandom random) throws IOException {
+        AtomicFiles.writeSecret(file, (generate(random) + "\n").getBytes(US_ASCII));
         LOG.info("created a token for remote requests in {}", file);
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccessTokens {
     private final String own;
+    private volatile String local = "";
     private volatile List<String> derived = List.of();
     private volatile Map<String, Scope> shared = Map.of();
 
@@ -41,6 +42,11 @@ public final class AccessTokens {
         derived = secrets.stream().map(AccessToken::hashOf).toList();
     }
 
+    /** Sets a token that counts as the node's own for as long as this edge runs. */
+    public void replaceLocal(AccessToken token) {
+        local = token.hash();
+    }
+
     /** Returns the hash of the node's own token. */
     String own() {
         return own;
@@ -53,7 +59,7 @@ public final class AccessTokens {
         }
         // The time that a lookup takes depends on the hash, which reveals nothing about the secret.
         String hash = AccessToken.hashOf(secret);
-        return scopeOf(hash) == null ? null : hash;
+        return hash.equals(local) ? own : scopeOf(hash) == null ? null : hash;
     }
 
     /** Returns the hashes of all valid tokens. */

@@ -36,6 +36,9 @@ public final class Settings {
 
     private static final String PACKAGE_DATA = "/var/lib/neurocache";
 
+    /** Ends with the node's process, so it is of no use to a program that has taken its port. */
+    private static final String LOCAL_TOKEN = "local-token";
+
     /** For commands that contact no server. */
     public static final ClientConfig NO_CLIENT =
             new ClientConfig(Endpoint.list(LOCAL), Duration.ofSeconds(1));
@@ -199,7 +202,7 @@ public final class Settings {
     String token(Endpoint edge, boolean isLocal) throws IOException {
         String token = givenToken();
         if (token.isEmpty() && edge.toString().equals(localAddress())) {
-            token = readLocal("token");
+            token = readLocal(LOCAL_TOKEN);
         }
         if (token.isEmpty()) {
             token = login.getProperty(Key.TOKEN.text, "");
@@ -236,7 +239,7 @@ public final class Settings {
         try (Stream<Path> directories = Files.list(nodes)) {
             List<Path> tokens =
                     directories
-                            .map(node -> node.resolve("token"))
+                            .map(node -> node.resolve(LOCAL_TOKEN))
                             .filter(Files::isReadable)
                             .toList();
             return tokens.size() == 1 ? tokens.getFirst() : null;

@@ -113,18 +113,27 @@ class JoinSlowIT {
 
     @Test
     void aHostFromTheSameImageJoins() throws Exception {
-        for (String name : List.of("a", "b")) {
+        for (String name : List.of("a", "b", "c")) {
             Files.createDirectory(folder.resolve(name));
             Files.writeString(folder.resolve(name).resolve("secret"), "s".repeat(32));
         }
         NeurodProcess a = host("a");
         NeurodProcess b = host("b");
+        NeurodProcess c = host("c");
         nodes.forEach(NeurodProcess::awaitReady);
         String invitation = invite(a, "1h");
 
         assertEquals("{\"node\":1}", text(join(a, invitation, "")), "on the host that invited");
+        String beforeRestart = Files.readString(file(b, "local-token")).strip();
         assertEquals("{\"node\":2}", text(join(b, invitation, "")));
         awaitHealthy(b);
+        assertEquals(
+                401,
+                b.send("GET", "/metrics", new byte[0], "Authorization", "Bearer " + beforeRestart)
+                        .statusCode());
+
+        // As after a recovery: the secret is the same, but the cluster is another one.
+        assertRejected(b, invite(c, "1h"), "", "has other members");
     }
 
     @Test
