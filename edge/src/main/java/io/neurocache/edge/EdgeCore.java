@@ -239,6 +239,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // First, so that no page of a new route finds its browser trusted.
         accessControl.replaceRoutes(next);
         routes.set(next.equals(Routes.PENDING) ? next : keyRules.remember(traffic.register(next)));
+        cache.routesReplaced();
     }
 
     /** Ignored before the edge serves. */

@@ -17,6 +17,7 @@ import io.neurocache.edge.exchange.Visitor;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.rules.CacheKey;
@@ -176,7 +177,19 @@ final class EdgeHandler implements ExchangeHandler {
                 && !request.target().startsWith(CacheRequest.CACHE_PATH);
     }
 
+    /** Rejects a URL with bytes above ASCII, which only origins get. */
+    private boolean hasRawBytes(Exchange exchange) {
+        boolean isRaw = !Tokens.isAscii(exchange.request().target());
+        if (isRaw) {
+            responses.text(exchange, 400, "Percent-encode the bytes above ASCII in this URL.");
+        }
+        return isRaw;
+    }
+
     private void operate(Exchange exchange) {
+        if (hasRawBytes(exchange)) {
+            return;
+        }
         exchange.describe(Outcome.OPERATOR, "");
         operations.handle(exchange);
     }
@@ -223,6 +236,9 @@ final class EdgeHandler implements ExchangeHandler {
 
     private void handleObject(Exchange exchange, String name) {
         RequestHead request = exchange.request();
+        if (hasRawBytes(exchange)) {
+            return;
+        }
         if (name.isEmpty()) {
             responses.text(exchange, 400, "The key is empty: use /cache/{key}.");
             return;
@@ -292,12 +308,14 @@ final class EdgeHandler implements ExchangeHandler {
 
     /**
      * Returns whether the cache may serve a request. The body of a GET may select a response, but
-     * it is not part of the key.
+     * it is not part of the key. No purge could name a URL with raw bytes.
      */
-    private static boolean isCacheable(Exchange exchange) {
+    private boolean isCacheable(Exchange exchange, CacheRequest cacheRequest) {
         return exchange.request().isRead()
                 && exchange.requestBodyLength() == 0
-                && !exchange.isWebSocketRequest();
+                && exchange.upgrade().isEmpty()
+                && Tokens.isAscii(cacheRequest.target())
+                && !cache.namesUser(exchange, cacheRequest.head());
     }
 
     /** Handles a request for a page of a site, whatever its path. */
@@ -344,7 +362,7 @@ final class EdgeHandler implements ExchangeHandler {
 
     private void serve(Exchange exchange, CacheRequest cacheRequest) {
         Route route = cacheRequest.route();
-        if ((route != null && !(route.isCached() && isCacheable(exchange)))
+        if ((route != null && !(route.isCached() && isCacheable(exchange, cacheRequest)))
                 || cacheRequest.isPersonal(exchange.request(), exchange.visitor())) {
             cache.forward(exchange, cacheRequest);
         } else {
@@ -354,7 +372,8 @@ final class EdgeHandler implements ExchangeHandler {
 
     private void purge(Exchange exchange, @Nullable Route route) {
         RequestHead request = exchange.request();
-        if (isDenied(exchange, accessControl.checkTransport(request, exchange.visitor()))) {
+        if (hasRawBytes(exchange)
+                || isDenied(exchange, accessControl.checkTransport(request, exchange.visitor()))) {
             return;
         }
         List<AddressRange> permitted = route == null ? List.of() : route.get(RouteKey.PURGE_FROM);

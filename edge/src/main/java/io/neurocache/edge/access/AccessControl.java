@@ -280,7 +280,8 @@ public final class AccessControl {
         Fields fields = request.fields();
         for (int i = 0; i < fields.count(); i++) {
             if (UpstreamFields.isProxyField(fields.name(i))
-                    || fields.name(i).equalsIgnoreCase("Via")) {
+                    || fields.name(i).equalsIgnoreCase("Via")
+                    || fields.name(i).equalsIgnoreCase("CDN-Loop")) {
                 return false;
             }
         }

@@ -13,6 +13,8 @@ import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.fill.ActiveFills;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.insight.CacheObserver;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.insight.RequestHistory;
@@ -164,6 +166,11 @@ public final class Cache {
         this.softPurgeMillis = clock.millis();
     }
 
+    /** Records that other routes are active, which may store what the earlier ones did not. */
+    public void routesReplaced() {
+        fills.privateKeys().clear();
+    }
+
     /** Records that a soft purge is about to be applied. */
     public void softPurged() {
         softPurgeMillis = clock.millis();
@@ -235,6 +242,18 @@ public final class Cache {
                                 : CacheStatus.Reason.METHOD;
         exchange.missed(MissReason.UNCACHEABLE);
         Relay.forward(this, exchange, request, reason);
+    }
+
+    /** Returns whether a trusted proxy says who has signed in. The response is then personal. */
+    public boolean namesUser(Exchange exchange, RequestHead request) {
+        return sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY
+                && UpstreamFields.namesUser(request.fields());
+    }
+
+    UpstreamFields.Sender sender(Exchange exchange) {
+        return routes.get().trusts(exchange.remoteAddress().getAddress())
+                ? UpstreamFields.Sender.TRUSTED_PROXY
+                : UpstreamFields.Sender.CLIENT;
     }
 
     /**

@@ -25,6 +25,8 @@ import io.neurocache.edge.fill.WaitingRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Signatures;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.CacheControl;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
@@ -417,11 +419,31 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
     private void fetch(@Nullable StaleResponse found) {
         stale = found;
         waitingSinceNanos = cache.clock.nanoTime();
-        if (request.route() != null && Relay.hasLogin(exchange, request)) {
+        if (request.route() != null && (Relay.hasLogin(exchange, request) || isPrivate())) {
             forward();
         } else {
             cache.fills.fetch(this);
         }
+    }
+
+    /**
+     * Returns whether to request a page as the client did, for it alone: a fill could break the
+     * request, or would be useless. A relay passes all cookies, so only a signature overrides a
+     * route that filters them.
+     */
+    private boolean isPrivate() {
+        Route route = request.route();
+        if (route == null || request.peer() != null || !CacheKey.isPage(key())) {
+            return false;
+        }
+        Fields fields = head().fields();
+        if (Signatures.isSigned(head())) {
+            return true;
+        }
+        return stale == null
+                && route.cookieFilter() == null
+                && ((fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields))
+                        || cache.fills.privateKeys().contains(key(), fields, waitingSinceNanos));
     }
 
     // ---- Uploads.

@@ -54,8 +54,9 @@ final class OriginRecorder {
      * Records a response that is not stored.
      *
      * @param reason why; null if the request bypassed the cache
+     * @return why it may not be stored; null if it could have been
      */
-    void passed(
+    Storability.@Nullable Reason passed(
             Exchange exchange,
             CacheRequest cacheRequest,
             ResponseHead response,
@@ -72,6 +73,7 @@ final class OriginRecorder {
                     OriginResponse.notStored(times(sinceNanos), upstream, known, request, response),
                     isTypical(cacheRequest, known));
         }
+        return known;
     }
 
     /**

@@ -11,9 +11,12 @@ import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.compression.GzipStream;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
@@ -21,8 +24,11 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.rules.CacheStatus;
+import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Storability;
+import io.neurocache.edge.rules.StorePolicy;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -66,6 +72,7 @@ final class Relay implements OriginListener {
     private final long startNanos;
     private @Nullable OriginCall call;
     private Runnable giveUp = () -> {};
+    private @Nullable GzipStream gzip;
     private boolean responded;
     private boolean ended;
     private int heldBytes;
@@ -99,12 +106,16 @@ final class Relay implements OriginListener {
         RequestHead plain =
                 cache.upstreams
                         .requests()
-                        .forwarded(request.unshared(exchange.request()).client(exchange.visitor()));
+                        .forwarded(
+                                request.unshared(exchange.request()).client(exchange.visitor()),
+                                cache.sender(exchange));
         RequestHead head =
-                exchange.isWebSocketRequest()
-                        ? plain.withFields(
-                                plain.fields().toBuilder().set("Upgrade", "websocket").build())
-                        : plain;
+                exchange.upgrade().isEmpty()
+                        ? plain
+                        : plain.withFields(
+                                plain.fields().toBuilder()
+                                        .set("Upgrade", exchange.upgrade())
+                                        .build());
         Relay relay = new Relay(cache, exchange, request, reason, null, cache.clock.nanoTime());
         OriginClient origins = cache.upstreams.origins();
         OriginGroup group = request.group();
@@ -186,7 +197,10 @@ final class Relay implements OriginListener {
 
     @Override
     public void interim(ResponseHead head) {
-        exchange.interim(head);
+        // The server has sent its own 100 response.
+        if (head.status() != 100) {
+            exchange.interim(head);
+        }
     }
 
     @Override
@@ -198,7 +212,16 @@ final class Relay implements OriginListener {
                         && head.status() != 204
                         && head.status() != 304;
         ended = !bodyFollows;
-        exchange.respond(toClient(head), Unpooled.EMPTY_BUFFER, bodyFollows);
+        ResponseHead sent = toClient(head);
+        if (head.status() == 101) {
+            Fields.Builder fields = sent.fields().toBuilder();
+            head.fields().all("Upgrade").forEach(line -> fields.add("Upgrade", line));
+            sent = sent.withFields(fields.build());
+        } else if (bodyFollows && isCompressed(head, bodyLength)) {
+            gzip = new GzipStream();
+            sent = sent.withFields(CompressionRules.ofPassing(sent.fields()));
+        }
+        exchange.respond(sent, Unpooled.EMPTY_BUFFER, bodyFollows);
         if (ended && bodyLength != 0) {
             // The upstream request for a HEAD was a GET, whose body is not needed.
             giveUp.run();
@@ -207,17 +230,50 @@ final class Relay implements OriginListener {
         }
     }
 
+    private boolean isCompressed(ResponseHead head, long bodyLength) {
+        Fields fields = exchange.request().fields();
+        return request.storePolicy().compression() == StorePolicy.Compression.ON
+                && CompressionRules.isCompressibleInPassing(fields, head, bodyLength)
+                && !fields.contains(PeerRequestInfo.NAME)
+                && (!CompressionRules.mayBeCrossSite(fields, exchange.visitor().scheme())
+                        || isAnonymous());
+    }
+
+    /** Returns whether anyone could get the same response, so that its length reveals nothing. */
+    private boolean isAnonymous() {
+        Route route = request.route();
+        Fields fields = exchange.request().fields();
+        return route != null
+                && !route.access().isRestricted()
+                && Credentials.find(fields) == null
+                && !UpstreamFields.namesUser(fields)
+                && !exchange.visitor().isCertifiedFor(exchange.request().authority())
+                && !hasLogin(exchange, request);
+    }
+
     private ResponseHead toClient(ResponseHead fromOrigin) {
         String upstream = call == null ? "" : call.upstream();
         cache.invalidator.responded(exchange.eventLoop(), exchange.request(), fromOrigin);
         exchange.describe(Outcome.PASS, upstream);
-        cache.recorder.passed(exchange, request, fromOrigin, notStored, upstream, startNanos);
+        Storability.Reason why =
+                cache.recorder.passed(
+                        exchange, request, fromOrigin, notStored, upstream, startNanos);
+        if (reason == CacheStatus.Reason.URI_MISS && request.head().method().equals("GET")) {
+            cache.fills
+                    .privateKeys()
+                    .passed(
+                            request.key(),
+                            request.head().fields(),
+                            fromOrigin.status(),
+                            why,
+                            cache.clock.nanoTime());
+        }
         return PeerRequestInfo.of(exchange.request().fields()) == null
-                ? forClient(fromOrigin)
+                ? forClient(fromOrigin, why)
                 : forPeer(fromOrigin);
     }
 
-    private ResponseHead forClient(ResponseHead fromOrigin) {
+    private ResponseHead forClient(ResponseHead fromOrigin, Storability.@Nullable Reason why) {
         Fields.Builder fields =
                 HopByHop.endToEnd(fromOrigin.fields()).toBuilder()
                         .remove(PeerRequestInfo.NAME)
@@ -227,7 +283,9 @@ final class Relay implements OriginListener {
         }
         CacheStatus status =
                 new CacheStatus.Forwarded(
-                        reason, fromOrigin.status(), notStored == null ? "" : notStored.detail());
+                        reason,
+                        fromOrigin.status(),
+                        why == null || reason != CacheStatus.Reason.URI_MISS ? "" : why.detail());
 
         fields.add(CacheStatus.NAME, status.fieldValue());
         Fields all = fields.build();
@@ -250,7 +308,7 @@ final class Relay implements OriginListener {
             data.release();
             return;
         }
-        exchange.writeBody(data);
+        exchange.writeBody(gzip == null ? data : gzip.compress(data));
         if (!ended && !exchange.isWritable() && call != null) {
             hold(CALL_BUFFER_BYTES);
             call.pause();
@@ -258,9 +316,17 @@ final class Relay implements OriginListener {
     }
 
     @Override
+    public void halfClosed() {
+        exchange.shutdownOutput();
+    }
+
+    @Override
     public void end(Fields trailers) {
         if (!ended) {
             ended = true;
+            if (gzip != null) {
+                exchange.writeBody(gzip.end());
+            }
             exchange.finish(trailers);
             exchange.resumeBody();
         }

@@ -29,6 +29,9 @@ public interface OriginListener {
      */
     void end(Fields trailers);
 
+    /** The origin has ended its direction of a tunnel. The call ends with the other direction. */
+    default void halfClosed() {}
+
     /** The call failed before or during the response. No further calls follow. */
     void failed(OriginFailure failure);
 

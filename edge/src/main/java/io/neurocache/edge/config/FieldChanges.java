@@ -43,7 +43,7 @@ public record FieldChanges(List<String> names, Fields added) {
                     "if-range",
                     "if-unmodified-since",
                     "range",
-                    "via",
+                    "cdn-loop",
                     Tokens.lower(PeerRequestInfo.NAME));
 
     private static final Pattern LIFETIME =

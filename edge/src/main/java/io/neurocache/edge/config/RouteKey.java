@@ -259,7 +259,7 @@ public final class RouteKey<T> {
     public static final RouteKey<String> SHARE_HOSTS =
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
-    /** Whether stored responses get compressed copies. */
+    /** Whether responses are compressed: stored ones once, others as they pass. */
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 
     /** How long a stale response is served while it is revalidated (RFC 5861 §3). */

@@ -84,13 +84,17 @@ public interface Exchange {
     void resumeBody();
 
     /**
-     * Returns whether the client asks to continue with the WebSocket protocol (RFC 6455 §4.1).
-     * {@link #respond} may then send 101 with a body. From there on, the bodies of both directions
-     * are the bytes of that protocol, and {@link #finish} closes the connection. False by default.
+     * Returns the protocols to which the client asks to switch, such as {@code websocket}; empty
+     * for none, which is the default. After the request body, {@link #respond} may then send 101
+     * with {@code Upgrade} and a body. From there on the connection is a tunnel: the bodies of both
+     * directions are the bytes of that protocol, and {@link #finish} closes it.
      */
-    default boolean isWebSocketRequest() {
-        return false;
+    default String upgrade() {
+        return "";
     }
+
+    /** Ends a tunnel's direction to the client, which may still send. */
+    default void shutdownOutput() {}
 
     /** Sends an interim response (status 1xx except 101). Dropped if the HTTP version has none. */
     void interim(ResponseHead head);

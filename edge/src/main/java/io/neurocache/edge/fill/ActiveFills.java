@@ -61,6 +61,7 @@ public final class ActiveFills {
     private static final int HEAD_BYTES_PER_PLACE = 4096;
 
     private final Shared shared;
+    private final PrivateKeys privateKeys;
     private final ConcurrentHashMap<String, Fill> joinable = new ConcurrentHashMap<>();
 
     /** Guarded by itself. */
@@ -156,6 +157,7 @@ public final class ActiveFills {
                         new UncacheableKeys(),
                         new UncacheableKeys(),
                         new RecentFills());
+        this.privateKeys = new PrivateKeys(shared.uncacheable());
     }
 
     // ---- Requests that need a fill.
@@ -384,6 +386,10 @@ public final class ActiveFills {
     /** Returns whether the last response for a key was not stored, so that none waits for it. */
     public boolean isUncacheable(String key) {
         return shared.uncacheable().contains(key, shared.clock().nanoTime());
+    }
+
+    public PrivateKeys privateKeys() {
+        return privateKeys;
     }
 
     /** Returns whether the body of an object recently turned out too large for the slab. */

@@ -40,6 +40,12 @@ final class UncacheableKeys {
         slots.compareAndSet(slot(hash), hash, 0);
     }
 
+    void clear() {
+        for (int at = 0; at < slots.length(); at += 2) {
+            slots.setRelease(at, 0);
+        }
+    }
+
     /** Returns whether a key was added and has not expired. */
     boolean contains(String key, long nowNanos) {
         long hash = hash(key);

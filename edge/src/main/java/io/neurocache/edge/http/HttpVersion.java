@@ -14,7 +14,7 @@ public enum HttpVersion {
         this.number = number;
     }
 
-    /** Returns the number as written in a Via field (RFC 9110 §7.6.3). */
+    /** Returns the number of the version, such as {@code 1.1}. */
     public String number() {
         return number;
     }

@@ -139,7 +139,8 @@ public final class RequestCheck {
 
     private static Result withTarget(Received received) {
         String target = received.target();
-        if (!isVisible(target)) {
+        if (!Tokens.isTarget(target) || target.indexOf('#') >= 0) {
+            // A fragment is never sent to a server (RFC 3986 §3.5).
             return bad("the request target has invalid characters");
         }
         if (target.startsWith("/")) {
@@ -153,20 +154,6 @@ public final class RequestCheck {
         return received.protocol().isMultiplexed()
                 ? bad("the path must begin with a slash")
                 : withAbsoluteForm(received, target);
-    }
-
-    /**
-     * Returns whether all characters are visible and none starts a fragment, which is never sent to
-     * a server (RFC 3986 §3.5).
-     */
-    private static boolean isVisible(String target) {
-        for (int i = 0; i < target.length(); i++) {
-            char c = target.charAt(i);
-            if (!Tokens.isVisible(c) || c == '#') {
-                return false;
-            }
-        }
-        return !target.isEmpty();
     }
 
     /** Handles an absolute target, whose authority replaces Host (RFC 9112 §3.2.2). */
@@ -242,13 +229,18 @@ public final class RequestCheck {
             return bad("the path has an encoded dot segment");
         }
         String site = Authority.canonical(authority);
+        // The client may have signed its own spelling.
+        Fields all =
+                site.equals(authority) || fields.contains("Host")
+                        ? fields
+                        : fields.toBuilder().add("host", authority).build();
         RequestHead head =
                 new RequestHead(
                         received.method(),
                         received.scheme(),
                         site,
                         path,
-                        HopByHop.withoutConnectionOptions(fields));
+                        HopByHop.withoutConnectionOptions(all));
         long length = FieldCheck.contentLength(fields);
         boolean framedOnly =
                 fields.contains("Transfer-Encoding") || received.protocol().isMultiplexed();

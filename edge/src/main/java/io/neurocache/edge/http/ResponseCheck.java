@@ -29,11 +29,11 @@ public final class ResponseCheck {
                 : checked(httpVersion, status, fields);
     }
 
-    /** Checks the head of a response to a request for a WebSocket (RFC 6455 §4.1). */
-    public static Result checkWebSocket(HttpVersion httpVersion, int status, Fields fields) {
-        return status == SWITCHING_PROTOCOLS
-                        && !"websocket".equalsIgnoreCase(fields.first("Upgrade"))
-                ? new Rejected("101 for another protocol than WebSocket")
+    /** Checks the head of a response to a request with {@code Upgrade} (RFC 9110 §7.8). */
+    public static Result checkUpgrade(
+            Fields request, HttpVersion httpVersion, int status, Fields fields) {
+        return status == SWITCHING_PROTOCOLS && !Upgrades.isRequested(request, fields)
+                ? new Rejected("101 for a protocol that was not requested")
                 : checked(httpVersion, status, fields);
     }
 

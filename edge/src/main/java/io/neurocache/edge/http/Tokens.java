@@ -83,6 +83,21 @@ public final class Tokens {
                 && text.indexOf('\t') < 0;
     }
 
+    /** Returns whether a char or unsigned byte may be part of a target: visible, or above ASCII. */
+    public static boolean isTargetChar(int c) {
+        return isFieldChar(c) && !isBlank(c);
+    }
+
+    /** Returns whether a text has only ASCII characters. */
+    public static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0x7f) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns whether a text is a token: at least one char, all of them tchar. */
     public static boolean isToken(String text) {
         return !text.isEmpty() && tokenEnd(text, 0) == text.length();

@@ -59,7 +59,48 @@ public final class UpstreamFields {
                     X-Requested-With API-Key APIKey X-Access-Token X-API-Key X-Auth-Token
                     """);
 
+    /** The claims in which a proxy says who has signed in. */
+    private static final FieldNames USER =
+            FieldNames.of(
+                    """
+                    Remote-User X-Remote-User X-Forwarded-User* X-Forwarded-Email X-Forwarded-Group*
+                    X-Forwarded-Preferred-Username X-Forwarded-Access-Token X-Forwarded-Client-Cert*
+                    X-Forwarded-TLS-Client-Cert* CF-Access-* CF-Client-Cert-* SSL-Client-* X-Client-Cert*
+                    X-SSL-Client-*
+                    """);
+
+    /** The claims in which it describes the client. None of them can replace the URL. */
+    private static final FieldNames CLIENT =
+            FieldNames.of("X-Real-IP True-Client-IP CF-* CloudFront-* Fastly-*");
+
+    /** Who has sent a request to the edge. */
+    public enum Sender {
+        CLIENT,
+        TRUSTED_PROXY
+    }
+
     private UpstreamFields() {}
+
+    /** Returns whether a request has a field in which a proxy says who has signed in. */
+    public static boolean namesUser(Fields request) {
+        for (int i = 0; i < request.count(); i++) {
+            if (USER.contains(request.name(i)) && !request.value(i).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a request would lose a field of its own if the response could be shared. */
+    public static boolean hasUnsharedField(Fields request) {
+        for (int i = 0; i < request.count(); i++) {
+            String name = request.name(i);
+            if (isEndToEnd(name) && !isShared(name) && !name.equalsIgnoreCase("Host")) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /**
      * Returns whether a field is normally set only by a proxy in front of an application, or looks
@@ -92,15 +133,23 @@ public final class UpstreamFields {
      * @param changed the fields that the route sets or removes; others that look the same to some
      *     applications are removed
      */
-    public static Fields forPassThrough(Fields client, List<String> changed) {
+    public static Fields forPassThrough(Fields client, List<String> changed, Sender sender) {
         Fields.Builder kept = Fields.builder(client.count() + 4);
-        client.forEach((name, value) -> {
-            if (isEndToEnd(name)
-                    && changed.stream().noneMatch(other -> FieldNames.areAlike(name, other))) {
-                kept.add(name, value);
+        for (int i = 0; i < client.count(); i++) {
+            String name = client.name(i);
+            if ((isEndToEnd(name) || (sender == Sender.TRUSTED_PROXY && isAboutVisitor(name)))
+                    && (changed.isEmpty()
+                            || changed.stream()
+                                    .noneMatch(other -> FieldNames.areAlike(name, other)))) {
+                kept.add(name, client.value(i));
             }
-        });
+        }
         return (HopByHop.acceptsTrailers(client) ? kept.add("TE", "trailers") : kept).build();
+    }
+
+    /** A proxy removes only the plain spelling from what its own clients send. */
+    private static boolean isAboutVisitor(String name) {
+        return (USER.contains(name) || CLIENT.contains(name)) && FieldNames.isPlain(name);
     }
 
     private static boolean isEndToEnd(String name) {

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>remove {@code ;parameters}, before or after decoding (Tomcat, Jetty);
  *   <li>keep an encoded slash within its segment (Express, Rails), or decode twice;
  *   <li>decode {@code %u0061} as {@code %61} (IIS, older Jetty);
+ *   <li>read bytes above ASCII as Latin-1, and ignore white space of that kind at the end (Node.js,
+ *       Flask);
  *   <li>end the path at an encoded NUL, {@code ?} or {@code #};
  *   <li>take a backslash for a slash, and ignore dots, white space and {@code ::$DATA} at the end
  *       of a segment (Windows);
@@ -41,6 +43,7 @@ public final class UrlPath {
 
     private static final String FRONT_CONTROLLER = "/index" + SCRIPT;
     private static final Pattern ENCODED_DOT = Pattern.compile("%2e", Pattern.CASE_INSENSITIVE);
+    private static final Pattern RAW_BYTE = Pattern.compile("[\\x80-\\xff]");
     private static final Pattern SLASHES = Pattern.compile("/{2,}");
     private static final Pattern SEPARATORS = Pattern.compile("[/\\\\]");
     private static final Pattern PARAMETERS = Pattern.compile(";[^/]*+");
@@ -49,6 +52,8 @@ public final class UrlPath {
     private static final List<UnaryOperator<String>> BEFORE_DECODING =
             List.of(
                     replacing("^/[/\\\\]++[^/\\\\]*+", "/"),
+                    replacing("(?<![\\x85\\xa0])[\\x85\\xa0]++\\z", ""),
+                    UrlPath::encoded,
                     UrlPath::withoutParameters,
                     replacing("%2[fF]", "%252F"),
                     replacing("%[uU]00(\\p{XDigit}{2})", "%$1"));
@@ -75,7 +80,7 @@ public final class UrlPath {
         int query = target.indexOf('?');
         this.target = target;
         this.path = query < 0 ? target : target.substring(0, query);
-        this.literal = relative(decoded(path));
+        this.literal = relative(decoded(encoded(path)));
     }
 
     /** Parses the target of a request, or the key of an object. */
@@ -124,6 +129,7 @@ public final class UrlPath {
             char c = path.charAt(at);
             char before = path.charAt(at - 1);
             if (c == '%'
+                    || c > 0x7f
                     || c == ';'
                     || c == '\\'
                     || c == '$'
@@ -161,6 +167,14 @@ public final class UrlPath {
     private static UnaryOperator<String> replacing(String expression, String replacement) {
         Pattern pattern = Pattern.compile(expression);
         return path -> pattern.matcher(path).replaceAll(replacement);
+    }
+
+    /** Returns a path in which bytes above ASCII are percent-encoded. */
+    private static String encoded(String path) {
+        return Tokens.isAscii(path)
+                ? path
+                : RAW_BYTE.matcher(path)
+                        .replaceAll(raw -> "%" + Integer.toHexString(raw.group().charAt(0)));
     }
 
     private static String withoutParameters(String path) {

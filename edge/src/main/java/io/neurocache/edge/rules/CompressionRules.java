@@ -41,6 +41,16 @@ public final class CompressionRules {
                     "image/vnd.microsoft.icon",
                     "image/x-icon");
 
+    /** Fields that compression would make wrong, or that announce such fields. */
+    private static final List<String> PROOFS =
+            List.of(
+                    "Content-Digest",
+                    "Content-MD5",
+                    "Digest",
+                    "Repr-Digest",
+                    "Signature",
+                    "Trailer");
+
     private static final Pattern SUFFIX = Pattern.compile("~(br|gzip|dcb-[0-9a-f]{16})\"");
 
     private CompressionRules() {}
@@ -70,6 +80,46 @@ public final class CompressionRules {
                 || type.endsWith("+json")
                 || type.endsWith("+xml")
                 || TYPES.contains(type);
+    }
+
+    /**
+     * Returns whether a response for one client may be compressed as it passes. Clients of WebDAV,
+     * S3 and registries compare strong tags and digests with those of the content. Events are too
+     * short.
+     *
+     * @param length of the body; -1 if it is unknown
+     */
+    public static boolean isCompressibleInPassing(Fields request, ResponseHead head, long length) {
+        Fields fields = head.fields();
+        String tag = fields.first("ETag");
+        return (tag == null || EntityTags.isWeak(tag))
+                && (length < 0 || isWorthwhile(length))
+                && isCompressible(head)
+                && !Storability.isStream(fields)
+                && PROOFS.stream().noneMatch(fields::contains)
+                && AcceptEncoding.weight(request, ContentCoding.GZIP.token()) > 0
+                && !Tokens.has(request, "Cache-Control", "no-transform");
+    }
+
+    /**
+     * Returns whether another site may have made a browser send a request. It could then guess
+     * secrets in a compressed response from its length (BREACH). Old browsers do not say who caused
+     * a request, nor does any without https, where nothing is secret.
+     */
+    public static boolean mayBeCrossSite(Fields request, String scheme) {
+        String site = request.combined("Sec-Fetch-Site");
+        String agent = request.first("User-Agent");
+        return site == null
+                ? scheme.equals("https") && agent != null && agent.startsWith("Mozilla/")
+                : !site.equals("same-origin") && !site.equals("none");
+    }
+
+    /** Returns the fields of a response that is compressed as it passes. */
+    public static Fields ofPassing(Fields fields) {
+        return ofCopy(withVary(fields, ACCEPT_ENCODING), ContentCoding.GZIP, DictionaryRules.NONE)
+                .toBuilder()
+                .remove("Content-Length")
+                .build();
     }
 
     /** Returns whether a body is worth compressing, and not too long for it. */

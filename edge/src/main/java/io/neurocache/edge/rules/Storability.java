@@ -265,7 +265,7 @@ public final class Storability {
     /**
      * Detects server-sent events and MJPEG-like streams, whose earlier content is useless later.
      */
-    private static boolean isStream(Fields fields) {
+    static boolean isStream(Fields fields) {
         String type = Tokens.lower(Objects.requireNonNullElse(fields.first("Content-Type"), ""));
         return type.startsWith(EVENT_STREAM) || type.startsWith("multipart/x-mixed-replace");
     }

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * any       -- abort, client left -----> ENDED, not complete
  * </pre>
  *
- * A WebSocket is a response with status 101 and an open body.
+ * A tunnel is a response with status 101 and an open body.
  *
  * <p>If a handler sends more or less than its Content-Length, or a body where none is allowed, the
  * response is aborted. Otherwise the client could take the next response for the rest of this one.
@@ -59,7 +59,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         /** By the framing of the HTTP version. */
         OPEN,
         /** By the end of the connection, which now belongs to another protocol. */
-        WEB_SOCKET
+        TUNNEL
     }
 
     private enum Phase {
@@ -252,10 +252,10 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             }
             return;
         }
-        boolean webSocket = head.status() == 101 && bodyFollows && isWebSocketRequest();
-        long length = webSocket ? UNKNOWN : contentLength(head, storedFields);
+        boolean tunnel = head.status() == 101 && bodyFollows && !upgrade().isEmpty();
+        long length = tunnel ? UNKNOWN : contentLength(head, storedFields);
         boolean bodyless = isBodyless(head.status());
-        if ((head.status() < 200 && !webSocket)
+        if ((head.status() < 200 && !tunnel)
                 || head.status() > 999
                 || length < UNKNOWN
                 || (!bodyFollows && !bodyless && length > 0)) {
@@ -268,13 +268,11 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         status = (short) head.status();
         serverContext.options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
-        if (webSocket) {
-            body = RequestBodyReader.ofWebSocket(this, serverContext.counters);
+        if (tunnel) {
+            body = RequestBodyReader.ofTunnel(this, serverContext.counters);
         }
         sendHead(
-                head,
-                storedFields,
-                webSocket ? BodyKind.WEB_SOCKET : kind(bodyless, bodyFollows, length));
+                head, storedFields, tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
         if (!bodyFollows && phase == Phase.STREAMING) {
             end(true);
         }

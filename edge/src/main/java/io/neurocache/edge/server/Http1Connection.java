@@ -13,6 +13,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.http.Fields;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * CLOSING -- client closed, or after 1 s --> the channel is closed
  * </pre>
  *
- * A WebSocket keeps the connection BUSY until it closes.
+ * A tunnel keeps the connection BUSY until it closes.
  */
 final class Http1Connection extends ChannelInboundHandlerAdapter implements Http1Decoder.Demand {
     private static final Logger LOG = LoggerFactory.getLogger(Http1Connection.class);
@@ -68,8 +69,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private boolean headStarted;
     private boolean firstRequest = true;
 
-    /** The bytes of a WebSocket in both directions when its connection was last checked. */
-    private long webSocketBytes = -1;
+    /** The bytes of a tunnel in both directions when its connection was last checked. */
+    private long tunnelBytes = -1;
 
     Http1Connection(ServerContext serverContext, Channel channel, boolean secure) {
         this.share = TcpGuard.of(channel.pipeline()).share;
@@ -144,10 +145,15 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ServerContext.Drain.EVENT && state == State.IDLE && !decoder.headStarted()) {
             closeNow();
-        } else if (event == ChannelInputShutdownEvent.INSTANCE && exchange != null) {
+        } else if (exchange != null && exchange.status() == 101 && isEndOfInput(event)) {
             exchange.body.end(Fields.EMPTY);
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    private static boolean isEndOfInput(Object event) {
+        return event == ChannelInputShutdownEvent.INSTANCE
+                || event == SslCloseCompletionEvent.SUCCESS;
     }
 
     @Override
@@ -224,13 +230,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     }
 
     /** Called by the exchange when it has sent a 101 response: HTTP ends here. */
-    void startWebSocket() {
-        decoder.startWebSocket();
-        if (!secure) {
-            // A client that has sent everything may still wait for the rest of the other direction.
-            // With TLS, the end of one direction ends both.
-            context().channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        }
+    void startTunnel() {
+        decoder.startTunnel();
+        // A client that has sent everything may still wait for the rest of the other direction.
+        context().channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
     /** Called by the exchange when its response has ended. */
@@ -351,6 +354,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private void linger() {
         decoder.discard();
         sinceNanos = System.nanoTime();
+        shutdownOutput();
+        resumeDecoder();
+    }
+
+    /** Closes the sending direction after all that has been written. */
+    void shutdownOutput() {
         context()
                 .writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(
@@ -359,7 +368,6 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
                                     sinceNanos = System.nanoTime();
                                     shutdownOutput(done.channel());
                                 });
-        resumeDecoder();
     }
 
     void closeNow() {
@@ -408,15 +416,15 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         } else if (current.isSilent(nowNanos)) {
             reject(504, "the request took too long");
         } else if (current.status() == 101) {
-            checkWebSocket(current, nowNanos);
+            checkTunnel(current, nowNanos);
         }
     }
 
-    /** Closes a quiet WebSocket while the server drains, because it would not end by itself. */
-    private void checkWebSocket(Http1Exchange current, long nowNanos) {
+    /** Closes a quiet tunnel while the server drains, because it would not end by itself. */
+    private void checkTunnel(Http1Exchange current, long nowNanos) {
         long bytes = current.body.receivedBytes() + current.bodyBytes();
-        if (bytes != webSocketBytes || hasPendingWrites()) {
-            webSocketBytes = bytes;
+        if (bytes != tunnelBytes || hasPendingWrites()) {
+            tunnelBytes = bytes;
             sinceNanos = nowNanos;
         } else if (serverContext.draining() && nowNanos - sinceNanos > LINGER_NANOS) {
             closeNow();

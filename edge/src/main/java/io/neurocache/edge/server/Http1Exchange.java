@@ -12,6 +12,7 @@ import io.neurocache.edge.server.codec.Http1Head;
 import io.neurocache.edge.server.codec.Http1Message.Request;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /**
  * An exchange over HTTP/1.0 or 1.1.
@@ -29,7 +30,8 @@ final class Http1Exchange extends BaseExchange {
     private final Request request;
     private boolean keepAlive;
     private boolean chunked;
-    private boolean webSocket;
+    private boolean tunnel;
+    private boolean endsWithConnection;
     private boolean continuePending;
 
     Http1Exchange(
@@ -73,8 +75,13 @@ final class Http1Exchange extends BaseExchange {
     }
 
     @Override
-    public boolean isWebSocketRequest() {
-        return request.webSocket();
+    public String upgrade() {
+        return request.upgrade();
+    }
+
+    @Override
+    public void shutdownOutput() {
+        connection.shutdownOutput();
     }
 
     @Override
@@ -136,16 +143,12 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     void sendHead(ResponseHead head, ByteBuf storedFields, BodyKind kind) {
-        webSocket = kind == BodyKind.WEB_SOCKET;
+        tunnel = kind == BodyKind.TUNNEL;
         chunked = kind == BodyKind.OPEN && request.version11();
-        boolean closeDelimited = kind == BodyKind.OPEN && !chunked;
+        endsWithConnection = tunnel || (kind == BodyKind.OPEN && !chunked);
         // Without a 100 response the client may or may not send the body (RFC 9110 §10.1.1), so the
         // start of the next request is unknown.
-        keepAlive &=
-                !closeDelimited
-                        && !webSocket
-                        && !continuePending
-                        && !serverContext.drainAnnounced();
+        keepAlive &= !endsWithConnection && !continuePending && !serverContext.drainAnnounced();
         HeadBuffer bytes = HeadBuffer.start();
         bytes.add(Http1Head.statusLine(head.status())).add(head.fields());
         if (chunked) {
@@ -153,8 +156,12 @@ final class Http1Exchange extends BaseExchange {
         } else if (kind == BodyKind.EMPTY) {
             bytes.add("Content-Length", "0");
         }
-        if (webSocket) {
-            bytes.add("Connection", "Upgrade").add("Upgrade", "websocket");
+        if (tunnel) {
+            bytes.add("Connection", "Upgrade")
+                    .add(
+                            "Upgrade",
+                            Objects.requireNonNullElse(
+                                    head.fields().combined("Upgrade"), upgrade()));
         } else if (!keepAlive) {
             bytes.add("Connection", "close");
         } else if (!request.version11()) {
@@ -166,8 +173,8 @@ final class Http1Exchange extends BaseExchange {
         }
         write(bytes.add(storedFields).crlf());
         storedFields.release();
-        if (webSocket) {
-            connection.startWebSocket();
+        if (tunnel) {
+            connection.startTunnel();
         }
     }
 
@@ -186,8 +193,8 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     void sendEnd(Fields trailers) {
-        if (webSocket) {
-            body.fail("the WebSocket was closed");
+        if (tunnel) {
+            body.fail("the tunnel was closed");
         } else if (chunked) {
             write(HeadBuffer.start().add(LAST_CHUNK).add(trailers).crlf());
         }
@@ -195,6 +202,11 @@ final class Http1Exchange extends BaseExchange {
 
     @Override
     void sendAbort() {
+        connection.context().flush();
+        if (endsWithConnection) {
+            // A regular close would look like the end of the body.
+            TcpGuard.of(connection.context().pipeline()).reset();
+        }
         connection.closeNow();
     }
 

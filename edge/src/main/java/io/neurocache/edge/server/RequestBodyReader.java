@@ -94,8 +94,8 @@ final class RequestBodyReader {
         return new RequestBodyReader(source, counters);
     }
 
-    /** Returns a reader for the bytes that a client sends on a WebSocket, at any rate. */
-    static RequestBodyReader ofWebSocket(Source source, ServerCounters counters) {
+    /** Returns a reader for the bytes that a client sends on a tunnel, at any rate. */
+    static RequestBodyReader ofTunnel(Source source, ServerCounters counters) {
         return new RequestBodyReader(source, null, counters);
     }
 

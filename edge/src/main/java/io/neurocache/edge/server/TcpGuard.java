@@ -196,7 +196,7 @@ final class TcpGuard extends ChannelDuplexHandler {
      * Closes from this first handler, because close_notify and GOAWAY could not be written. The
      * kernel drops what it has not sent.
      */
-    private void reset() {
+    void reset() {
         if (channel.isOpen()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             Futures.ignored(channel.pipeline().context(this).close());

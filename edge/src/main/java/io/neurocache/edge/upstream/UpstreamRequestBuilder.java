@@ -8,8 +8,10 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.SessionCookie;
+import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
+import io.neurocache.edge.http.UpstreamFields.Sender;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Conditional;
@@ -28,23 +30,26 @@ import org.jspecify.annotations.Nullable;
 public final class UpstreamRequestBuilder {
     private static final String RANGE = "Range";
 
+    /** Not Via, for which nginx and other servers stop compressing. */
+    private static final String LOOP = "CDN-Loop";
+
     private final Supplier<String> pseudonym;
 
     /**
      * Creates a builder.
      *
-     * @param pseudonym returns the name of the cluster in Via, by which it detects loops
+     * @param pseudonym returns the name of the cluster in CDN-Loop, by which it detects loops
      */
     public UpstreamRequestBuilder(Supplier<String> pseudonym) {
         this.pseudonym = pseudonym;
     }
 
-    /** Returns whether a request has passed through this cluster before (RFC 9110 §7.6.3). */
+    /** Returns whether a request has passed through this cluster before (RFC 8586). */
     public boolean hasLooped(RequestHead request) {
-        if (!request.fields().contains("Via")) {
+        if (!request.fields().contains(LOOP)) {
             return false;
         }
-        for (String entry : Tokens.list(request.fields(), "Via")) {
+        for (String entry : Tokens.list(request.fields(), LOOP)) {
             if (entry.contains(pseudonym.get())) {
                 return true;
             }
@@ -60,7 +65,8 @@ public final class UpstreamRequestBuilder {
      */
     public RequestHead shared(ClientRequest client, @Nullable ResponseHead stored) {
         Fields shared = UpstreamFields.forSharedResponse(client.head().fields());
-        Fields kept = asInHttp3(UpstreamFields.forPassThrough(shared, changed(client)));
+        Fields kept =
+                asInHttp3(UpstreamFields.forPassThrough(shared, changed(client), Sender.CLIENT));
         String key = client.key();
         RequestHead ofKey =
                 CacheKey.isPage(key)
@@ -90,7 +96,7 @@ public final class UpstreamRequestBuilder {
 
     /**
      * Builds the same request for peers, with the site and path under which they find the object.
-     * The edge that calls the origin adds the cluster to Via, so that it is there once.
+     * The edge that calls the origin adds the cluster to CDN-Loop, so that it is there once.
      *
      * @param toOrigin the result of {@link #shared}
      * @return null if the client named no site, or if peers could not check whether it may have the
@@ -102,8 +108,8 @@ public final class UpstreamRequestBuilder {
         if (request.authority().isEmpty() || (route != null && route.access().isRestricted())) {
             return null;
         }
-        Fields.Builder fields = toOrigin.fields().toBuilder().remove("Via");
-        request.fields().all("Via").forEach(line -> fields.add("Via", line));
+        Fields.Builder fields = toOrigin.fields().toBuilder().remove(LOOP);
+        request.fields().all(LOOP).forEach(line -> fields.add(LOOP, line));
         if (route != null) {
             // The peer adds to these fields itself.
             route.requestFields()
@@ -134,22 +140,34 @@ public final class UpstreamRequestBuilder {
     }
 
     /** Builds a request that bypasses the cache, including preconditions and ranges. */
-    public RequestHead forwarded(ClientRequest client) {
+    public RequestHead forwarded(ClientRequest client, Sender sender) {
         RequestHead request = client.head();
-        Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client));
+        Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client), sender);
         String required = fields.combined("If-Match");
-        if (required != null) {
+        if (required != null && !CompressionRules.ofOrigin(required).equals(required)) {
             fields =
                     fields.toBuilder().set("If-Match", CompressionRules.ofOrigin(required)).build();
+        }
+        boolean isSigned = Signatures.isSigned(request);
+        if (!isSigned && fields.contains("Expect")) {
+            fields = fields.toBuilder().remove("Expect").build();
         }
         RequestHead sent =
                 new RequestHead(
                         request.method(),
                         request.scheme(),
-                        request.authority(),
+                        isSigned ? hostAsSent(request) : request.authority(),
                         client.target(),
                         request.fields());
         return toOrigin(client, client.visitor().values(sent), fields);
+    }
+
+    /** With a dot at its end, the origin could take the host for that of another site. */
+    private static String hostAsSent(RequestHead request) {
+        String host = request.fields().first("Host");
+        return host == null || host.endsWith(".") || host.contains(".:")
+                ? request.authority()
+                : host;
     }
 
     /** Returns the fields that the route sets or removes. No client may send their look-alikes. */
@@ -161,15 +179,13 @@ public final class UpstreamRequestBuilder {
     private RequestHead toOrigin(ClientRequest client, RequestValues values, Fields kept) {
         String site = values.request().authority();
         String target = values.request().target();
-        String via = client.visitor().version().number() + " " + pseudonym.get();
+
         Fields.Builder fields =
                 SessionCookie.removeFrom(kept).toBuilder()
                         .remove("Host")
-                        .remove("Expect")
                         .remove(SessionCookie.KEY_FIELD)
-                        .remove("Content-Length")
                         .remove(PeerRequestInfo.NAME)
-                        .set("Via", appended(kept, "Via", via));
+                        .set(LOOP, appended(kept, LOOP, pseudonym.get()));
         String addresses = client.visitor().forwardedFor();
         if (!addresses.isEmpty()) {
             fields.add("X-Forwarded-For", addresses);

@@ -111,7 +111,7 @@ public final class UpstreamSelector {
         return requests;
     }
 
-    /** Returns the name of the cluster in Via. It is the same on all edges. */
+    /** Returns the name of the cluster in CDN-Loop. It is the same on all edges. */
     private String pseudonym() {
         long id = peerSet.clusterId();
         return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));

@@ -219,9 +219,9 @@ class PeersIT {
     @Test
     void aRequestThatReturnsToAnotherEdgeIsALoop() throws Exception {
         edge(1).ask("GET", "example.com", "/site/a");
-        String via = "Via: " + origin.requests().getFirst().field("Via");
+        String loop = "CDN-Loop: " + origin.requests().getFirst().field("CDN-Loop");
         for (EdgeRig rig : rigs) {
-            String response = rig.ask("GET", "example.com", "/site/b", via);
+            String response = rig.ask("GET", "example.com", "/site/b", loop);
             assertTrue(response.startsWith("HTTP/1.1 508"), response);
         }
     }

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.Await;
@@ -11,15 +12,20 @@ import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** WebSockets of a site behind the edge. */
+/** WebSockets and other tunnels of a site behind the edge. */
 class WebSocketIT {
     private static final String ACCEPTED =
             "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -89,7 +95,7 @@ class WebSocketIT {
             assertEquals("two goodbye", readToEnd(client));
             Conversation.Request request = origin.requests().getFirst();
             assertEquals("Upgrade", request.field("Connection"));
-            assertEquals("websocket", request.field("Upgrade"));
+            assertEquals("WebSocket", request.field("Upgrade"));
             assertEquals("key", request.field("Sec-WebSocket-Key"));
         }
     }
@@ -147,14 +153,127 @@ class WebSocketIT {
     }
 
     /** A request for h2c would let a client send requests that no route has seen. */
-    @Test
-    void otherUpgradesAreNotForwarded() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"h2c", "H2C,", "h2", "a h2c", "x-h2c-14", "HTTP/2.0", "TLS/1.2"})
+    void upgradesThatCarryHttpAreNotForwarded(String protocol) throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("page"));
                 EdgeRig rig = EdgeRig.start(folder, origin)) {
             String response =
-                    rig.ask("GET", "shop.example", "/", "Connection: Upgrade", "Upgrade: h2c");
+                    rig.ask(
+                            "GET",
+                            "shop.example",
+                            "/",
+                            "Connection: Upgrade",
+                            "Upgrade: " + protocol);
             assertTrue(response.startsWith("HTTP/1.1 200 "), response);
             assertNull(origin.requests().getFirst().field("Upgrade"));
+        }
+    }
+
+    @Test
+    void anyOtherProtocolMayFollowARequestWithABody() throws Exception {
+        FakeOrigin.Script attach =
+                with -> {
+                    with.next();
+                    with.send(
+                            "HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
+                    with.send(with.socket().getInputStream().readNBytes(4));
+                };
+        try (FakeOrigin origin = FakeOrigin.start(attach);
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            client.setSoTimeout(20_000);
+            send(
+                    client,
+                    "POST /exec HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: h2c, tcp\r\n"
+                            + "Content-Length: 2\r\n\r\n{}ping");
+            String response = readToEnd(client);
+            assertTrue(response.endsWith("\r\nUpgrade: tcp\r\n\r\nping"), response);
+            assertEquals("tcp", origin.requests().getFirst().field("Upgrade"));
+            assertEquals("{}", origin.requests().getFirst().text());
+        }
+    }
+
+    @Test
+    void anOriginCannotSwitchToAProtocolThatWasNotRequested() throws Exception {
+        try (FakeOrigin origin =
+                        FakeOrigin.start(FakeOrigin.always(ACCEPTED.replace("websocket", "h2c")));
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            assertTrue(open(client).startsWith("HTTP/1.1 502 "));
+        }
+    }
+
+    /**
+     * Accepts a WebSocket, does something, and reports what arrives until the end, or the error.
+     */
+    private static FakeOrigin listening(Conversation.Answer first, CompletableFuture<String> rest) {
+        return FakeOrigin.start(
+                FakeOrigin.each((request, with) -> {
+                    with.send(ACCEPTED);
+                    first.to(request, with);
+                    try {
+                        rest.complete(readToEnd(with.socket()));
+                    } catch (SocketException e) {
+                        rest.complete("reset");
+                    }
+                }));
+    }
+
+    @Test
+    void theClientMaySendAfterTheOriginHasFinished() throws Exception {
+        CompletableFuture<String> rest = new CompletableFuture<>();
+        try (FakeOrigin origin = listening((_, with) -> with.socket().shutdownOutput(), rest);
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            open(client);
+            assertEquals("", readToEnd(client));
+            send(client, "late");
+            client.shutdownOutput();
+            assertEquals("late", rest.get(20, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aResetOfTheClientReachesTheOrigin() throws Exception {
+        CompletableFuture<String> rest = new CompletableFuture<>();
+        try (FakeOrigin origin = listening((_, _) -> {}, rest);
+                EdgeRig rig = EdgeRig.start(folder, origin)) {
+            try (Socket client = plain(rig)) {
+                open(client);
+                client.setSoLinger(true, 0);
+            }
+            assertEquals("reset", rest.get(20, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aResetOfTheOriginReachesTheClient() throws Exception {
+        FakeOrigin.Script failing =
+                with -> {
+                    with.next();
+                    with.send(ACCEPTED);
+                    with.read(new byte[1]);
+                    with.reset();
+                };
+        try (FakeOrigin origin = FakeOrigin.start(failing);
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            open(client);
+            send(client, "x");
+            assertThrows(SocketException.class, () -> readToEnd(client));
+        }
+    }
+
+    @Test
+    void aTruncatedBodyDoesNotLookCompleteOverHttp10() throws Exception {
+        String part = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n";
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.once(part));
+                EdgeRig rig = EdgeRig.start(folder, origin);
+                Socket client = plain(rig)) {
+            client.setSoTimeout(20_000);
+            send(client, "POST / HTTP/1.0\r\nHost: a\r\n\r\n");
+            assertThrows(SocketException.class, () -> readToEnd(client));
         }
     }
 

@@ -32,6 +32,13 @@ final class SpellingsTest {
                 new RequestHead(method, "https", "example.com", target, Fields.of(fields)));
     }
 
+    @Test
+    void someServersIgnoreRawWhiteSpaceAtTheEnd() {
+        assertEquals(
+                Match.POSSIBLE,
+                match(rule("/login", Conditions.NONE), "GET", "/login\u00a0\u0085"));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -67,6 +74,9 @@ final class SpellingsTest {
                     /login             | /login/x                     | NONE
                     /login/            | /login                       | POSSIBLE
                     /café              | /CAF%C3%89                   | POSSIBLE
+                    /café              | /caf\u00c3\u00a9             | LITERAL
+                    /café              | /caf%C3\u00a9                | LITERAL
+                    /café              | /caf\u00e9                   | POSSIBLE
                     /key               | /%E2%84%AAey                 | POSSIBLE
                     /[!a-zA-Z]ey       | /%E2%84%AAey                 | CERTAIN
                     /*/settings        | /a%2Fb/settings              | POSSIBLE

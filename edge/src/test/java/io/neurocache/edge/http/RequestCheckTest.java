@@ -83,7 +83,7 @@ class RequestCheckTest {
                 "?q",
                 "/a b",
                 "/a#b",
-                "/\u00e9",
+                "/\u007f",
                 "/a\tb",
                 "/a\u0000",
                 "/a\r\n",

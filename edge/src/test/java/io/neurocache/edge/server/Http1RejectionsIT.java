@@ -70,10 +70,7 @@ final class Http1RejectionsIT {
                 rejected("separator in method", 400, "G(T / HTTP/1.1\r\nHost: a\r\n\r\n"),
                 rejected("long method", 501, "G".repeat(40) + " / HTTP/1.1\r\nHost: a\r\n\r\n"),
                 rejected("NUL in target", 400, "GET /\u0000 HTTP/1.1\r\nHost: a\r\n\r\n"),
-                rejected(
-                        "byte above ASCII in target",
-                        400,
-                        "GET /\u00e9 HTTP/1.1\r\nHost: a\r\n\r\n"),
+                rejected("DEL in target", 400, "GET /\u007f HTTP/1.1\r\nHost: a\r\n\r\n"),
                 rejected("bare CR in request line", 400, "GET /\rx HTTP/1.1\r\nHost: a\r\n\r\n"),
                 rejected("bare LF after request line", 400, "GET / HTTP/1.1\nHost: a\r\n\r\n"),
                 rejected("three empty lines", 400, "\r\n\r\n\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n"),

@@ -22,15 +22,20 @@ import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,6 +188,40 @@ final class Http3RawClient implements AutoCloseable {
     String get(String path) throws Exception {
         Answer response = new Answer();
         return response(open(request("GET", path, response)), response);
+    }
+
+    /**
+     * Sends any request. Returns the body of the response.
+     *
+     * @param section names and values, alternating
+     * @param sections gets the lines of each field section of the response
+     */
+    String send(String[] section, String body, Consumer<List<String>> sections) throws Exception {
+        Answer response =
+                new Answer() {
+                    @Override
+                    protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
+                        sections.accept(lines(frame.headers()));
+                    }
+                };
+        QuicStreamChannel stream = open(open(QuicStreamType.BIDIRECTIONAL, response));
+        Http3HeadersFrame head = new DefaultHttp3HeadersFrame();
+        for (int i = 0; i < section.length; i += 2) {
+            head.headers().add(section[i], new AsciiString(section[i + 1]));
+        }
+        var _ = stream.write(head);
+        var _ =
+                stream.write(
+                        new DefaultHttp3DataFrame(
+                                Unpooled.copiedBuffer(body, StandardCharsets.ISO_8859_1)));
+        return response(stream, response);
+    }
+
+    /** Returns a field section as lines. */
+    static List<String> lines(Iterable<Map.Entry<CharSequence, CharSequence>> section) {
+        List<String> lines = new ArrayList<>();
+        section.forEach(field -> lines.add(field.getKey() + ": " + field.getValue()));
+        return lines;
     }
 
     private static QuicStreamChannel open(@Nullable QuicStreamChannel stream) {

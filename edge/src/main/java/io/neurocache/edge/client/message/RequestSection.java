@@ -38,7 +38,7 @@ public final class RequestSection {
         if (HopByHop.acceptsTrailers(head.fields())) {
             section.add(TE, TRAILERS);
         }
-        if (bodyLength > 0 || (bodyLength == 0 && RequestWriter.expectsBody(head.method()))) {
+        if (bodyLength > 0 || (bodyLength == 0 && RequestWriter.statesLength(head))) {
             section.add(CONTENT_LENGTH, new AsciiString(Long.toString(bodyLength)));
         }
         return section;

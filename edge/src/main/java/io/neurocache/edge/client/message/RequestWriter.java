@@ -36,9 +36,9 @@ public final class RequestWriter {
 
     private RequestWriter() {}
 
-    /** Returns whether a request is for a WebSocket. Its fields then contain {@code Upgrade}. */
-    public static boolean isWebSocket(RequestHead head) {
-        return "websocket".equals(head.fields().first("Upgrade"));
+    /** Returns whether a request asks to switch to another protocol. */
+    public static boolean isUpgrade(RequestHead head) {
+        return head.fields().contains("Upgrade");
     }
 
     /** Throws {@link IllegalArgumentException} if the request cannot be encoded safely. */
@@ -79,11 +79,13 @@ public final class RequestWriter {
                 .append(lines(head.fields(), OURS));
         if (bodyLength < 0) {
             out.append("Transfer-Encoding: chunked\r\n");
-        } else if (bodyLength > 0 || expectsBody(head.method())) {
+        } else if (bodyLength > 0 || statesLength(head)) {
             out.append("Content-Length: ").append(bodyLength).append("\r\n");
         }
-        if (isWebSocket(head)) {
-            out.append("Connection: Upgrade\r\nUpgrade: websocket\r\n");
+        if (isUpgrade(head)) {
+            out.append("Connection: Upgrade\r\nUpgrade: ")
+                    .append(head.fields().combined("Upgrade"))
+                    .append("\r\n");
         } else if (!keepAlive) {
             out.append("Connection: close\r\n");
         }
@@ -117,12 +119,13 @@ public final class RequestWriter {
     }
 
     /**
-     * Returns whether the method defines a meaning for a body, so that an absent one must be stated
-     * (RFC 9110 §8.6).
+     * Returns whether a request states that its body is empty: if the method defines a meaning for
+     * one (RFC 9110 §8.6), or if the client did, which may have signed the field.
      */
-    static boolean expectsBody(String method) {
-        return switch (method) {
-            case "GET", "HEAD", "DELETE", "OPTIONS", "TRACE" -> false;
+    static boolean statesLength(RequestHead head) {
+        return switch (head.method()) {
+            case "GET", "HEAD", "DELETE", "OPTIONS", "TRACE" ->
+                    "0".equals(head.fields().first("Content-Length"));
             default -> true;
         };
     }

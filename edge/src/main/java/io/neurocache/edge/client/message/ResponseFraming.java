@@ -26,8 +26,8 @@ public sealed interface ResponseFraming {
     /** A body that ends when the connection closes. */
     record UntilClose() implements ResponseFraming {}
 
-    /** The bytes of a WebSocket, until the connection closes. */
-    record WebSocket() implements ResponseFraming {}
+    /** The bytes of a tunnel, until the connection closes. */
+    record Tunnel() implements ResponseFraming {}
 
     /** A body whose end is ambiguous. */
     record Rejected(String reason) implements ResponseFraming {}
@@ -76,7 +76,7 @@ public sealed interface ResponseFraming {
         return switch (framing) {
             case None _ -> 0;
             case Length length -> length.bytes();
-            case Chunked _, UntilClose _, WebSocket _, Rejected _ -> -1;
+            case Chunked _, UntilClose _, Tunnel _, Rejected _ -> -1;
         };
     }
 
@@ -85,14 +85,14 @@ public sealed interface ResponseFraming {
         boolean delimited =
                 switch (framing) {
                     case None _, Length _, Chunked _ -> true;
-                    case UntilClose _, WebSocket _, Rejected _ -> false;
+                    case UntilClose _, Tunnel _, Rejected _ -> false;
                 };
         return delimited && !http10 && !Tokens.has(head.fields(), "Connection", "close");
     }
 
     /** Returns whether the end of the connection is the end of the body. */
     static boolean endsWithConnection(ResponseFraming framing) {
-        return framing instanceof UntilClose || framing instanceof WebSocket;
+        return framing instanceof UntilClose || framing instanceof Tunnel;
     }
 
     /** Returns whether a response is a stream of server-sent events, which may never end. */

@@ -207,7 +207,7 @@ final class FailoverCall extends PooledCall {
      * and gRPC needs HTTP/2.
      */
     private boolean usesHttp2() {
-        return !RequestWriter.isWebSocket(head())
+        return !RequestWriter.isUpgrade(head())
                 && caller().login() == null
                 && !Caller.authenticatesConnection(head())
                 && switch (group.rules().http2()) {

@@ -5,6 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.DecoderResult;
@@ -13,6 +15,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.OriginFailure;
@@ -158,6 +161,10 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     @Override
     public void close() {
         silence.stop();
+        if (call != null && framing instanceof ResponseFraming.Tunnel && channel.isOpen()) {
+            // A regular close would look as if the client had sent everything.
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
         phase = Phase.CLOSED;
         call = null;
         var _ = channel.close();
@@ -198,12 +205,19 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     @Override
     public void endBody(Fields trailers) {
         ChannelFuture ended = body.end(trailers).addListener(this::bodyWritten);
-        if (framing instanceof ResponseFraming.WebSocket
-                && !tls
-                && channel instanceof DuplexChannel duplex) {
-            ended.addListener(_ -> {
-                var _ = duplex.shutdownOutput();
-            });
+        if (framing instanceof ResponseFraming.Tunnel) {
+            ended.addListener(_ -> shutdownOutput());
+        }
+    }
+
+    private void shutdownOutput() {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler != null) {
+            var _ = handler.closeOutbound();
+        } else if (channel instanceof DuplexChannel duplex && !duplex.isInputShutdown()) {
+            var _ = duplex.shutdownOutput();
+        } else {
+            var _ = channel.close();
         }
     }
 
@@ -226,6 +240,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     private void bodyWritten(Future<? super Void> done) {
         silence.progressed();
         writeBroken = writeBroken || !done.isSuccess();
+        if (writeBroken && channel instanceof DuplexChannel duplex && duplex.isInputShutdown()) {
+            var _ = channel.close();
+        }
     }
 
     /**
@@ -271,8 +288,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             onHead(call, response);
         } else if (message instanceof HttpContent content) {
             onContent(call, content);
-        } else if (message instanceof ByteBuf bytes
-                && framing instanceof ResponseFraming.WebSocket) {
+        } else if (message instanceof ByteBuf bytes && framing instanceof ResponseFraming.Tunnel) {
             call.data(bytes);
         } else {
             ReferenceCountUtil.release(message);
@@ -294,14 +310,15 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         HttpVersion httpVersion = http10 ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
         int status = response.status().code();
         ResponseCheck.Result result =
-                RequestWriter.isWebSocket(current.head())
-                        ? ResponseCheck.checkWebSocket(httpVersion, status, fields)
+                RequestWriter.isUpgrade(current.head())
+                        ? ResponseCheck.checkUpgrade(
+                                current.head().fields(), httpVersion, status, fields)
                         : ResponseCheck.check(httpVersion, status, fields);
         switch (result) {
             case ResponseCheck.Rejected(String reason) -> fail(Kind.MALFORMED, reason);
             case ResponseCheck.Accepted(ResponseHead head) -> {
                 if (status == 101) {
-                    onWebSocket(current, head);
+                    onTunnel(current, head);
                 } else if (status < 200) {
                     onInterim(current, head);
                 } else {
@@ -322,15 +339,21 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         }
     }
 
-    /** From now on the connection carries the bytes of a WebSocket in both directions. */
-    private void onWebSocket(PooledCall current, ResponseHead head) {
+    /** From now on the connection carries the bytes of a tunnel in both directions. */
+    private void onTunnel(PooledCall current, ResponseHead head) {
+        if (!body.isComplete()) {
+            fail(Kind.MALFORMED, "101 before the end of the request body");
+            return;
+        }
+        // With TLS, the end of the origin's direction ends both.
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, !tls);
         skipsInterimEnd = true;
-        framing = new ResponseFraming.WebSocket();
+        framing = new ResponseFraming.Tunnel();
         body = new RequestBodyWriter(channel, Long.MAX_VALUE);
         phase = Phase.BODY;
         silence.progressed();
         startStream();
-        current.webSocketHead(head);
+        current.tunnelHead(head);
     }
 
     private void onFinal(PooledCall current, ResponseHead head, boolean http10) {
@@ -386,7 +409,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             fail(Kind.TRUNCATED, "the connection failed before the end of the body");
             return;
         }
-        silence.stop();
+        silence.pause();
         call = null;
         used = true;
         boolean reusable =
@@ -434,6 +457,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         if (event instanceof SslCloseCompletionEvent closed) {
             closeNotified = closed.isSuccess();
             var _ = channel.close();
+        } else if (event == ChannelInputShutdownEvent.INSTANCE) {
+            if (call == null || body.isComplete() || writeBroken) {
+                var _ = channel.close();
+            } else {
+                call.halfClosed();
+            }
         }
     }
 
@@ -442,7 +471,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         if (phase == Phase.HEAD) {
             fail(Kind.CLOSED, "the connection closed before a response");
         } else if (phase == Phase.BODY
-                && framing instanceof ResponseFraming.WebSocket
+                && framing instanceof ResponseFraming.Tunnel
                 && call != null) {
             onLast(call, LastHttpContent.EMPTY_LAST_CONTENT);
         } else if (phase == Phase.BODY) {
@@ -493,9 +522,9 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             close();
             return;
         }
-        boolean isWebSocket = framing instanceof ResponseFraming.WebSocket;
+        boolean isTunnel = framing instanceof ResponseFraming.Tunnel;
         boolean waitsForCaller = headFlushed && !writeBroken && body.waitsForCaller();
-        if (current.isPaused() || (waitsForCaller && !isWebSocket)) {
+        if (current.isPaused() || (waitsForCaller && !isTunnel)) {
             silence.progressed();
         } else if (silentNanos >= current.maxSilenceNanos(framing, waitsForCaller)) {
             String wanted = phase == Phase.HEAD ? "no response within " : "no data within ";

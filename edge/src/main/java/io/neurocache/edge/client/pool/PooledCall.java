@@ -325,11 +325,17 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
         }
     }
 
-    /** The origin has accepted a WebSocket, so the client may send. */
-    void webSocketHead(ResponseHead response) {
+    /** The origin has accepted a tunnel, so the client may send. */
+    void tunnelHead(ResponseHead response) {
         bodyLength = -1;
         bodyEnded = false;
         responseHead(response, -1);
+    }
+
+    void halfClosed() {
+        if (listener != null) {
+            listener.halfClosed();
+        }
     }
 
     /** Passes on part of the response body; takes ownership. */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notices that nothing happens on a connection.
  *
- * <p>Progress costs one store. The timer runs once per period, whatever happens in between.
+ * <p>Progress costs one store. So do a start and a stop, while an earlier check is still scheduled.
+ * The timer runs once per period, whatever happens in between.
  */
 public final class SilenceTimer {
     /** Decides what a silence means. */
@@ -21,6 +22,8 @@ public final class SilenceTimer {
     private final Listener listener;
     private long periodNanos;
     private long progressNanos;
+    private boolean isRunning;
+    private long dueNanos;
     private @Nullable Future<?> timer;
 
     public SilenceTimer(EventLoop loop, Listener listener) {
@@ -30,17 +33,29 @@ public final class SilenceTimer {
 
     /** Starts with a period, in place of the previous one. */
     public void start(long nanos) {
-        stop();
         periodNanos = nanos;
+        isRunning = true;
         progressed();
-        schedule(nanos);
+        if (timer == null || dueNanos - progressNanos > nanos) {
+            schedule(nanos);
+        }
     }
 
     public void progressed() {
         progressNanos = loop.ticker().nanoTime();
     }
 
+    /** Stops, and expects a start soon. */
+    public void pause() {
+        isRunning = false;
+    }
+
     public void stop() {
+        isRunning = false;
+        cancel();
+    }
+
+    private void cancel() {
         if (timer != null) {
             timer.cancel(false);
             timer = null;
@@ -48,15 +63,18 @@ public final class SilenceTimer {
     }
 
     private void schedule(long nanos) {
+        cancel();
+        dueNanos = loop.ticker().nanoTime() + nanos;
         timer = loop.schedule(this::check, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void check() {
+        timer = null;
         long silentNanos = loop.ticker().nanoTime() - progressNanos;
-        if (silentNanos >= periodNanos) {
+        if (isRunning && silentNanos >= periodNanos) {
             listener.silent(silentNanos);
         }
-        if (timer != null) {
+        if (isRunning && timer == null) {
             long leftNanos = progressNanos + periodNanos - loop.ticker().nanoTime();
             schedule(leftNanos > 0 ? leftNanos : periodNanos);
         }

@@ -205,7 +205,7 @@ final class HeadParser {
             methodEnd++;
         }
         int targetEnd = methodEnd + 1;
-        while (targetEnd < length && Tokens.isVisible(line[targetEnd] & 0xff)) {
+        while (targetEnd < length && Tokens.isTargetChar(line[targetEnd] & 0xff)) {
             targetEnd++;
         }
         if (methodEnd == 0

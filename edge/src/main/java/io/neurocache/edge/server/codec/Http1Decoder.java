@@ -17,6 +17,7 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.Upgrades;
 import io.neurocache.edge.server.codec.Http1Message.Rejected;
 import io.neurocache.edge.server.codec.Http1Message.Request;
 import io.neurocache.edge.server.limits.MemoryBudget;
@@ -64,7 +65,7 @@ public final class Http1Decoder extends HttpRequestDecoder {
 
     private boolean discarding;
     private boolean decoding;
-    private boolean webSocket;
+    private boolean tunnel;
 
     /** The size to which Netty's buffer for lines may have grown. It never shrinks. */
     private int lineBufferBytes;
@@ -117,8 +118,8 @@ public final class Http1Decoder extends HttpRequestDecoder {
     }
 
     /** From now on, passes all bytes on as they are. They are no longer HTTP. */
-    public void startWebSocket() {
-        webSocket = true;
+    public void startTunnel() {
+        tunnel = true;
     }
 
     /** Returns what has been read of a head that is incomplete or was rejected. */
@@ -155,7 +156,7 @@ public final class Http1Decoder extends HttpRequestDecoder {
         if (!demand.wantsHead()
                 && !demand.wantsBody()
                 && !discarding
-                && (webSocket || actualReadableBytes() > MAX_AHEAD_BYTES)) {
+                && (tunnel || actualReadableBytes() > MAX_AHEAD_BYTES)) {
             ctx.channel().config().setAutoRead(false);
         }
     }
@@ -178,7 +179,7 @@ public final class Http1Decoder extends HttpRequestDecoder {
             throws Exception {
         if (discarding) {
             in.skipBytes(in.readableBytes());
-        } else if (webSocket) {
+        } else if (tunnel) {
             // Not only on demand: bytes that are still here when the client has finished are lost.
             out.add(in.readRetainedSlice(in.readableBytes()));
         } else if (inBody) {
@@ -331,16 +332,8 @@ public final class Http1Decoder extends HttpRequestDecoder {
                 length,
                 !options.contains("close") && (version11 || options.contains("keep-alive")),
                 expected != null && length != 0,
-                version11 && length == 0 && isWebSocket(accepted.head(), options));
-    }
-
-    /**
-     * Returns whether the client requests a WebSocket. Other upgrades are ignored, which RFC 9110
-     * §7.8 allows: h2c would carry requests to the origin that no route has seen.
-     */
-    private static boolean isWebSocket(RequestHead head, List<String> options) {
-        return options.contains("upgrade")
-                && head.method().equals("GET")
-                && "websocket".equalsIgnoreCase(head.fields().first("Upgrade"));
+                version11 && options.contains("upgrade") && !accepted.head().method().equals("HEAD")
+                        ? Upgrades.allowed(fields)
+                        : "");
     }
 }

@@ -11,7 +11,7 @@ public sealed interface Http1Message {
      * @param bodyLength 0 without a body, -1 if it is chunked
      * @param keepAlive whether the client wants to keep the connection open
      * @param expectContinue whether the client waits for a 100 response before it sends the body
-     * @param webSocket whether the client asks to continue with the WebSocket protocol
+     * @param upgrade the protocols to which the client may switch; empty for none
      */
     record Request(
             RequestHead head,
@@ -19,7 +19,7 @@ public sealed interface Http1Message {
             long bodyLength,
             boolean keepAlive,
             boolean expectContinue,
-            boolean webSocket)
+            String upgrade)
             implements Http1Message {}
 
     /** A rejected request. Its handler is not called, and further input is discarded. */

@@ -53,9 +53,7 @@ class RequestWriterTest {
                         "Keep-Alive",
                         "y",
                         "Proxy-Connection",
-                        "z",
-                        "Upgrade",
-                        "w");
+                        "z");
         String ours = written(head("PUT", "/", theirs), 9);
         assertEquals(
                 "PUT / HTTP/1.1|Host: site.example:81|Content-Length: 9||",

@@ -1,0 +1,219 @@
+package io.neurocache.edge.cache;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Requests on a cached route whose responses are for one client. */
+class RelayTest {
+    private static final String PAGE = "<li>an order</li>".repeat(500);
+    private static final String PUBLIC = "Cache-Control: public, max-age=600";
+    private static final String PRIVATE = "Cache-Control: private";
+
+    @TempDir Path folder;
+    private volatile String responseFields = PUBLIC;
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((_, with) ->
+                            with.send(
+                                    "HTTP/1.1 200 OK\r\n"
+                                            + responseFields
+                                            + "\r\nContent-Type: text/html\r\nContent-Length: "
+                                            + PAGE.length()
+                                            + "\r\n\r\n"
+                                            + PAGE)));
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void start() throws IOException {
+        rig = VirtualEdge.start(folder, routes("127.0.0.1"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        rig.close();
+        origin.close();
+    }
+
+    private Routes routes(String trusted) {
+        Rule site =
+                Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+        return new Routes(List.of(site), List.of(AddressRange.parse(trusted)));
+    }
+
+    private Conversation.Request arrived() {
+        return origin.requests().getLast();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    /a                                          | Authorization: AWS4-HMAC-SHA256 Credential=a, Signature=0
+                    /a                                          | Authorization: SharedKey account:c2ln
+                    /a                                          | Signature: keyId="a",headers="host accept-encoding"
+                    /a                                          | Signature-Input: a=("accept-encoding")
+                    /a?X-Amz-SignedHeaders=accept-encoding;host | Accept: */*
+                    """)
+    void aSignedRequestArrivesAsItCame(String target, String field) throws IOException {
+        List<String> fields = List.of("Accept-Encoding: identity", field, "Expect: 100-continue");
+        rig.ask(
+                "GET",
+                "S3.example:443",
+                target,
+                fields.get(0),
+                fields.get(1),
+                fields.get(2),
+                "Content-Length: 0");
+        assertEquals("S3.example:443", arrived().field("Host"));
+        assertEquals(fields, arrived().fields().subList(1, 4));
+        assertEquals("0", arrived().field("Content-Length"));
+    }
+
+    @Test
+    void aSignatureDoesNotSelectAnotherVirtualHost() throws IOException {
+        rig.ask("GET", "s3.example.:81", "/", "Authorization: AWS a:b");
+        assertEquals("s3.example:81", arrived().field("Host"));
+    }
+
+    @Test
+    void aRequestWithATokenLosesNoField() throws IOException {
+        rig.get(
+                "/a",
+                "Authorization",
+                "Bearer a",
+                "Content-Type",
+                "application/json",
+                "api_key",
+                "1");
+        assertEquals("application/json", arrived().field("Content-Type"));
+        assertEquals("1", arrived().field("api_key"));
+    }
+
+    @Test
+    void aUserThatATrustedProxyNamesSharesNothing() throws IOException {
+        String[] alice = {
+            "Remote-User",
+            "alice",
+            "Remote_User",
+            "root",
+            "X-Original-URL",
+            "/admin",
+            "CF-IPCountry",
+            "DE"
+        };
+        for (int round = 1; round <= 2; round++) {
+            rig.get("/a", alice);
+            assertEquals("alice", arrived().field("Remote-User"));
+            assertEquals("DE", arrived().field("CF-IPCountry"));
+            assertNull(arrived().field("Remote_User"));
+            assertNull(arrived().field("X-Original-URL"));
+            rig.get("/a", "CF-IPCountry", "DE");
+        }
+        assertEquals(3, origin.requests().size());
+        assertNull(origin.requests().get(1).field("CF-IPCountry"));
+    }
+
+    @Test
+    void otherClientsCannotNameAUser() throws IOException {
+        rig.edge().activate(routes("192.0.2.1"));
+        rig.send("POST", "/a", "", "Remote-User", "root");
+        assertNull(arrived().field("Remote-User"));
+        rig.get("/a");
+        assertTrue(EdgeRig.status(rig.get("/a", "Remote-User", "root")).contains("hit"));
+    }
+
+    @Test
+    void rawBytesReachOnlyOriginsAndAreNotStored() throws IOException {
+        String target = "/caf\u00c3\u00a9?\u00ff";
+        rig.ask("GET", "shop.example", target);
+        rig.ask("GET", "shop.example", target);
+        assertEquals(
+                List.of(target, target),
+                origin.requests().stream().map(Conversation.Request::target).toList());
+        assertTrue(rig.ask("PURGE", "localhost", target).startsWith("HTTP/1.1 400"));
+        assertTrue(rig.ask("DELETE", "localhost", "/cache" + target).startsWith("HTTP/1.1 400"));
+    }
+
+    @Test
+    void aPrivatePageIsRequestedAsItCameFromTheSecondTimeOn() throws IOException {
+        responseFields = PRIVATE;
+        rig.get("/a", "Accept-Encoding", "zstd");
+        assertNull(arrived().field("Accept-Encoding"));
+        String status = EdgeRig.status(rig.get("/a", "Accept-Encoding", "zstd"));
+        assertEquals("zstd", arrived().field("Accept-Encoding"));
+        assertTrue(status.contains("detail=private"), status);
+        assertNull(arrived().field("Via"));
+    }
+
+    @Test
+    void privateResponsesToOneClientDoNotKeepAPageOutOfTheCache() throws IOException {
+        for (int round = 0; round < 2; round++) {
+            responseFields = PRIVATE;
+            rig.get("/a", "User-Agent", "bot");
+            responseFields = PUBLIC;
+            rig.get("/a");
+        }
+        assertTrue(EdgeRig.status(rig.get("/a")).contains("hit"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true  | Cookie: a=1,Sec-Fetch-Site: same-origin       | ETag: W/"a"
+                    true  | Cookie: a=1,Sec-Fetch-Site: none              | Vary: Cookie
+                    true  | Cookie: a=1,User-Agent: curl                  | A: b
+                    true  | Cookie: _ga=1,Sec-Fetch-Site: cross-site      | A: b
+                    false | Cookie: a=1,Sec-Fetch-Site: cross-site        | A: b
+                    false | Cookie: a=1,Sec-Fetch-Site: same-site         | A: b
+                    false | Cookie: a=1,User-Agent: Mozilla/5.0           | A: b
+                    false | Remote-User: a,Sec-Fetch-Site: cross-site     | A: b
+                    false | Cache-Control: no-transform                   | A: b
+                    false | A: b                                          | Cache-Control: no-transform
+                    false | A: b                                          | ETag: "a"
+                    false | A: b                                          | Content-Digest: a
+                    false | A: b                                          | Content-Type: text/event-stream
+                    """)
+    void privateResponsesAreCompressedWhereThatIsSafe(
+            boolean isCompressed, String request, String response) throws IOException {
+        responseFields = PRIVATE + "\r\n" + response;
+        String[] fields =
+                (request + ",Accept-Encoding: gzip,X-Forwarded-Proto: https").split(",|: ", -1);
+        HttpResponse<byte[]> got = rig.begin("GET", "/a", "", fields).bytes();
+        byte[] body = got.body();
+        assertEquals(isCompressed, got.headers().firstValue("Content-Encoding").isPresent());
+        if (isCompressed) {
+            assertTrue(body.length < PAGE.length() / 10);
+            assertTrue(got.headers().firstValue("Vary").orElseThrow().contains("Accept-Encoding"));
+            body = new GZIPInputStream(new ByteArrayInputStream(body)).readAllBytes();
+        }
+        assertEquals(PAGE, new String(body, ISO_8859_1));
+    }
+}
