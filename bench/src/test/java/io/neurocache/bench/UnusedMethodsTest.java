@@ -57,9 +57,7 @@ class UnusedMethodsTest {
                     "SessionTable.bytes",
 
                     // The configuration reference is checked against it.
-                    "Limit.description",
-                    // Tests of failover and TLS plant the results of DNS lookups.
-                    "OriginPool.names");
+                    "Limit.description");
 
     private static final Path PROJECT = Path.of("..");
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");

@@ -264,9 +264,7 @@ public final class Edge extends EdgeCore {
      *     routes stay
      */
     public void replaceRoutes(Routes routes) throws IOException {
-        if (routes.usesTls()) {
-            sockets.origins().prepareTls();
-        }
+        sockets.origins().prepareTls(routes.tlsSettings());
         activate(routes);
     }
 
@@ -276,9 +274,7 @@ public final class Edge extends EdgeCore {
      * @throws IOException when one cannot be used; all old ones stay
      */
     public void replace(Routes routes, ServerCertificates certificates) throws IOException {
-        if (routes.usesTls()) {
-            sockets.origins().prepareTls();
-        }
+        sockets.origins().prepareTls(routes.tlsSettings());
         for (SiteServer each : siteServers) {
             if (each.isHttps()) {
                 each.server.replaceCertificates(certificates);

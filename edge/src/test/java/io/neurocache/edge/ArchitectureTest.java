@@ -135,6 +135,7 @@ class ArchitectureTest {
                             "java.nio",
                             "java.nio.charset",
                             "java.security",
+                            "java.security.cert",
                             "java.time..",
                             "org.jspecify..");
 

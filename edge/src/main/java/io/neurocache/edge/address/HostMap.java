@@ -74,6 +74,11 @@ public final class HostMap<T> {
         return !host.equals(ANY) && !host.startsWith("[") && !HostPort.isLiteralAddress(host);
     }
 
+    /** Returns whether a text is a well-formed host name, and not an address. */
+    public static boolean isValidName(String host) {
+        return isName(host) && HostPort.hostError(host) == null;
+    }
+
     /** Returns whether a list of names and wildcards, as in a certificate, covers a host. */
     public static boolean covers(List<String> names, String host) {
         Map<String, Boolean> covered = new LinkedHashMap<>();

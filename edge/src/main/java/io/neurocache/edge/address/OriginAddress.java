@@ -7,13 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The address of an origin server: scheme, host and port, and the path below which it has the site.
+ * Or a Unix socket, whose server gets requests for {@code http://localhost}.
  *
  * @param tls whether the scheme is https
  * @param host in lower case; an IPv6 address without brackets
  * @param port 1 to 65535
  * @param path empty, or a path such as {@code /base} that precedes that of each request
+ * @param socket the absolute path of a Unix socket; empty for TCP
  */
-public record OriginAddress(boolean tls, String host, int port, String path) {
+public record OriginAddress(boolean tls, String host, int port, String path, String socket) {
+    private static final String UNIX = "unix:";
+
+    /** The longest path of a socket that all systems accept. */
+    private static final int MAX_SOCKET_CHARS = 103;
+
+    private static final Pattern SOCKET = Pattern.compile("(/(?!\\.+(/|$))[!-~&&[^/:]]+)+");
+
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
     private static final int MAX_PORT = 65_535;
@@ -35,19 +44,32 @@ public record OriginAddress(boolean tls, String host, int port, String path) {
         }
     }
 
+    /** Creates an address for TCP. */
+    public OriginAddress(boolean tls, String host, int port, String path) {
+        this(tls, host, port, path, "");
+    }
+
     /**
      * Parses {@code http://host[:port][/path]} or {@code https://host[:port][/path]}, with or
-     * without a trailing slash.
+     * without a trailing slash, or {@code unix:/path}.
      *
      * @throws IllegalArgumentException when the text is not valid; the message says what is
      *     accepted
      */
     public static OriginAddress parse(String url) {
+        if (url.startsWith(UNIX)) {
+            String socket = url.substring(UNIX.length()).replaceFirst("^/+", "/");
+            Check.argument(
+                    socket.length() <= MAX_SOCKET_CHARS && SOCKET.matcher(socket).matches(),
+                    "a socket needs an absolute path of up to 103 characters: unix:/run/app.sock");
+            return new OriginAddress(false, "localhost", HTTP_PORT, "", socket);
+        }
         int schemeEnd = url.indexOf("://");
         String scheme = schemeEnd < 0 ? "" : url.substring(0, schemeEnd).toLowerCase(Locale.ROOT);
         if (!scheme.equals("http") && !scheme.equals("https")) {
             throw new IllegalArgumentException(
-                    "an origin must be http://HOST[:PORT][/PATH] or https://HOST[:PORT][/PATH]");
+                    "an origin must be http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH] or"
+                            + " unix:/PATH");
         }
         String rest = url.substring(schemeEnd + "://".length());
         requireAuthorityAndPath(rest);
@@ -93,20 +115,28 @@ public record OriginAddress(boolean tls, String host, int port, String path) {
         return literal;
     }
 
+    public boolean isSocket() {
+        return !socket.isEmpty();
+    }
+
+    public OriginAddress withoutPath() {
+        return new OriginAddress(tls, host, port, "", socket);
+    }
+
     /** Returns the value for a Host header: without the port if it is the scheme's default. */
     public String authority() {
         String name = HostPort.bracketed(host);
         return port == (tls ? HTTPS_PORT : HTTP_PORT) ? name : name + ":" + port;
     }
 
-    /** Returns {@code host:port}, an IPv6 address in brackets. */
+    /** Returns {@code host:port}, an IPv6 address in brackets; or {@code unix:/path}. */
     public String hostAndPort() {
-        return HostPort.bracketed(host) + ":" + port;
+        return isSocket() ? UNIX + socket : HostPort.bracketed(host) + ":" + port;
     }
 
     /** Returns the address as a URL. */
     @Override
     public String toString() {
-        return (tls ? "https://" : "http://") + authority() + path;
+        return isSocket() ? UNIX + socket : (tls ? "https://" : "http://") + authority() + path;
     }
 }

@@ -42,8 +42,7 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
      * @param idleTimeout how long an idle connection is kept if the origin states no time. Most
      *     servers close after 5 s or more. This side should close first, so that no request is sent
      *     to a closing connection
-     * @param maxAge how long a connection accepts new requests. A DNS change takes effect after
-     *     this time plus that for which {@code HostResolver} and the JVM cache names, 35 s
+     * @param maxAge how long a connection accepts new requests
      */
     public record Pooling(
             int maxConnections,
@@ -62,13 +61,13 @@ public record OriginOptions(Pooling pooling, Limits limits, Health health, List<
         }
 
         /**
-         * Returns the defaults: 256 connections for 25 s, 32 idle ones for 4 s, 1024 calls waiting
-         * up to 10 s.
+         * Returns the defaults: 256 connections for 25 s, idle ones for 4 s, 1024 calls waiting up
+         * to 10 s.
          */
         public static Pooling defaults() {
             return new Pooling(
                     256,
-                    32,
+                    256,
                     1024,
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(4),

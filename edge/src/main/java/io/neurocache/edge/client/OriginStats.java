@@ -1,10 +1,11 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.base.Histogram;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,9 @@ public final class OriginStats {
     private final Map<Result, LongAdder> results = new EnumMap<>(Result.class);
 
     private final Histogram latencies = new Histogram();
-    private final AtomicReference<@Nullable Outage> ofCalls = new AtomicReference<>();
-    private final AtomicReference<@Nullable Outage> ofProbes = new AtomicReference<>();
+
+    /** By the site's use of the address that has failed. */
+    private final Map<Object, Outage> outages = new ConcurrentHashMap<>();
 
     /** How a call ended. */
     public enum Result {
@@ -113,26 +115,9 @@ public final class OriginStats {
         latencies.record(nanos);
     }
 
-    /** An address responded, whatever the status. */
-    public void succeeded() {
-        if (ofCalls.get() != null) {
-            ofCalls.set(null);
-        }
-    }
-
-    /** A call or a health check got no response. */
-    public void failed(String reason) {
-        ofCalls.compareAndSet(null, new Outage(System.currentTimeMillis(), reason));
-    }
-
-    /** The health path responded as it should, or is no longer checked. */
-    public void probeSucceeded() {
-        ofProbes.set(null);
-    }
-
-    /** The health path responded with an error. */
-    public void probeFailed(String reason) {
-        ofProbes.compareAndSet(null, new Outage(System.currentTimeMillis(), reason));
+    /** Records that one use of the address fails, or with null that it does not. */
+    public void setOutage(Object use, @Nullable Outage outage) {
+        outages.compute(use, (_, _) -> outage);
     }
 
     public long calls(Result result) {
@@ -154,8 +139,10 @@ public final class OriginStats {
         return latencies.copy();
     }
 
+    /** Returns the oldest outage, or null. */
     public @Nullable Outage outage() {
-        Outage outage = ofCalls.get();
-        return outage == null ? ofProbes.get() : outage;
+        return outages.values().stream()
+                .min(Comparator.comparingLong(Outage::sinceMillis))
+                .orElse(null);
     }
 }

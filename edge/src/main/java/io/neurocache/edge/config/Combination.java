@@ -51,6 +51,12 @@ final class Combination {
                 deciders(RouteKey.ORIGIN).stream().map(Matched::rule).findFirst().orElse(null);
     }
 
+    /** Returns the host in the conditions of the rule that names the origins, if it has one. */
+    List<String> hostOfOrigin() {
+        String host = ofOrigin == null ? "" : ofOrigin.conditions().host();
+        return host.isEmpty() ? List.of() : List.of(host);
+    }
+
     /** Returns the rules that match at least literally. */
     List<Rule> literal() {
         return matched.stream()

@@ -15,13 +15,15 @@ import java.util.List;
  *     reads of the body
  * @param healthPath the path for periodic health checks, or empty
  * @param rules how the addresses are used
+ * @param site for which they are used
  */
 public record OriginGroup(
         List<OriginAddress> addresses,
         Duration connectTimeout,
         Duration responseTimeout,
         String healthPath,
-        OriginRules rules) {
+        OriginRules rules,
+        OriginSite site) {
     /**
      * Requires addresses, positive timeouts, and a health path that is empty or starts with a
      * slash.
@@ -36,11 +38,5 @@ public record OriginGroup(
         Check.argument(
                 rules.weights().isEmpty() || rules.weights().size() == addresses.size(),
                 "there must be one weight for each address");
-    }
-
-    /** Returns a group with the same timeouts for a single address. */
-    public OriginGroup only(OriginAddress address) {
-        return new OriginGroup(
-                List.of(address), connectTimeout, responseTimeout, healthPath, rules.forOne());
     }
 }

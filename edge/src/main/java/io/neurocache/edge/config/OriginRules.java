@@ -63,9 +63,4 @@ public record OriginRules(
         /** Never. */
         OFF
     }
-
-    /** Returns the rules for one of the origins, without limits. */
-    public OriginRules forOne() {
-        return new OriginRules(Balance.FIRST, List.of(), 0, headTimeout, s3, http2, cost);
-    }
 }

@@ -111,7 +111,8 @@ public final class Route {
                                 get(RouteKey.CONNECT_TIMEOUT),
                                 get(RouteKey.RESPONSE_TIMEOUT),
                                 get(RouteKey.HEALTH),
-                                newOriginRules());
+                                newOriginRules(),
+                                newOriginSite(hosts.isEmpty() ? rules.hostOfOrigin() : hosts));
         access =
                 new AccessRules(
                         rules.all(RouteKey.ALLOW),
@@ -147,6 +148,18 @@ public final class Route {
                 find(RouteKey.S3),
                 get(RouteKey.HTTP2),
                 new OriginCost(price.perGb(), price.perMillionRequests(), find(RouteKey.BUSY)));
+    }
+
+    private OriginSite newOriginSite(List<String> hosts) {
+        String first =
+                hosts.stream()
+                        .filter(host -> preserveHost() && !host.startsWith("*"))
+                        .findFirst()
+                        .orElse("");
+        return new OriginSite(
+                hosts,
+                Objects.requireNonNullElse(find(RouteKey.HEALTH_HOST), first),
+                get(RouteKey.ORIGIN_TLS));
     }
 
     private StorePolicy newStorePolicy(KeyFields keyFields) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.AccessRules.RateLimit;
 import io.neurocache.edge.config.KeyNormalizer.Parameters;
@@ -84,6 +85,16 @@ public final class RouteKey<T> {
                     .byDefault("")
                     .shownAs(UrlText::of)
                     .scope(Scope.OWN_ORIGIN);
+
+    /** The Host of health checks, if it is not the first one of the site. */
+    public static final RouteKey<String> HEALTH_HOST =
+            string("health-host", text -> new HostPort(text, 0).host()).scope(Scope.OWN_ORIGIN);
+
+    /** The name and certificates for origins with TLS. The daemon reads the files. */
+    public static final RouteKey<TlsSettings> ORIGIN_TLS =
+            RouteKey.<TlsSettings>supplied("origin-tls")
+                    .byDefault(TlsSettings.DEFAULT)
+                    .scope(Scope.BESIDE_ORIGIN);
 
     /** Which origin gets a request. */
     public static final RouteKey<Balance> BALANCE =

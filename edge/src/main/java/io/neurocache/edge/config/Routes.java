@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -198,11 +199,13 @@ public final class Routes {
                                 route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL);
     }
 
-    /** Returns whether any origin uses TLS. */
-    public boolean usesTls() {
+    /** Returns the settings of the origins that use TLS. */
+    public Set<TlsSettings> tlsSettings() {
         return all().stream()
-                .flatMap(listed -> listed.route().origins().stream())
-                .anyMatch(OriginAddress::tls);
+                .map(Listed::route)
+                .filter(route -> route.origins().stream().anyMatch(OriginAddress::tls))
+                .map(route -> route.get(RouteKey.ORIGIN_TLS))
+                .collect(Collectors.toSet());
     }
 
     /**

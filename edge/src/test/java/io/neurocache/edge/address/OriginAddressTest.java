@@ -68,6 +68,17 @@ final class OriginAddressTest {
     }
 
     @Test
+    void parsesAUnixSocket() {
+        OriginAddress address = OriginAddress.parse("unix:/run/App.sock");
+        assertEquals("unix:/run/App.sock", address.withoutPath().toString());
+        assertEquals("localhost", address.authority());
+        assertEquals(address, OriginAddress.parse("unix:///run/App.sock"));
+        for (String bad : new String[] {"", "a.sock", "/a/../b", "/a:/b", "/" + "a".repeat(103)}) {
+            assertThrows(IllegalArgumentException.class, () -> OriginAddress.parse("unix:" + bad));
+        }
+    }
+
+    @Test
     void theAuthorityOmitsTheDefaultPort() {
         assertEquals("a.example", new OriginAddress(true, "a.example", 443, "").authority());
         assertEquals("a.example:443", new OriginAddress(false, "a.example", 443, "").authority());

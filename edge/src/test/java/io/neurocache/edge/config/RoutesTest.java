@@ -1,11 +1,9 @@
 package io.neurocache.edge.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.OriginAddress;
@@ -17,6 +15,7 @@ import io.neurocache.edge.testing.Rules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,9 +43,9 @@ final class RoutesTest {
         OriginAddress secure = OriginAddress.parse("https://a.example");
         Rule mixed = Rules.of(Glob.of("**"), List.of(ORIGIN.getFirst(), secure));
 
-        assertFalse(Routes.NONE.usesTls());
-        assertFalse(new Routes(List.of(plain)).usesTls());
-        assertTrue(new Routes(List.of(plain, mixed)).usesTls());
+        assertEquals(Set.of(), Routes.NONE.tlsSettings());
+        assertEquals(Set.of(), new Routes(List.of(plain)).tlsSettings());
+        assertEquals(Set.of(TlsSettings.DEFAULT), new Routes(List.of(plain, mixed)).tlsSettings());
     }
 
     @Test

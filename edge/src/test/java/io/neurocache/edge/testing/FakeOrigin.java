@@ -99,6 +99,14 @@ public final class FakeOrigin implements AutoCloseable {
         }
     }
 
+    /** Starts another origin with the same port, on another address of the loopback network. */
+    public FakeOrigin startBeside(String ip, Script other) throws IOException {
+        ServerSocket socket = new ServerSocket(port, BACKLOG, InetAddress.ofLiteral(ip));
+        FakeOrigin origin = new FakeOrigin(socket, port, other, false);
+        Thread.ofVirtual().name("fake-origin").start(() -> origin.accept(socket));
+        return origin;
+    }
+
     /** Starts an origin that speaks TLS, in no later version than the context is named for. */
     public static FakeOrigin startTls(SSLContext context, Script script) {
         try {

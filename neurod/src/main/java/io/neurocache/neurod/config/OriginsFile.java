@@ -2,7 +2,9 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.edge.address.AddressRange;
 import io.neurocache.edge.address.HostPort;
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import java.nio.file.Path;
@@ -22,6 +24,8 @@ public final class OriginsFile {
     static final Path SHARED = Path.of("origins.yaml of all nodes");
 
     private static final String EXPECTED = "\"sites:\" or \"origins:\"";
+
+    private static final String SHARED_SOCKETS = "/etc/neurocache/sockets/";
 
     private OriginsFile() {}
 
@@ -66,6 +70,10 @@ public final class OriginsFile {
         if (configErrors.count() == before) {
             RuleReader.checkEffects(routes, mapping);
         }
+        if (file.equals(SHARED)) {
+            sites.sites().values().forEach(site -> checkSockets(site.rules(), mapping));
+            checkSockets(routes, mapping);
+        }
         List<AddressRange> trustedProxies =
                 mapping.atMost(
                         "trusted-proxies",
@@ -82,6 +90,24 @@ public final class OriginsFile {
         } catch (IllegalArgumentException e) {
             mapping.addAtStart(String.valueOf(e.getMessage()));
             return Origins.NONE;
+        }
+    }
+
+    /** Keeps the holder of a token from sockets that run commands, such as that of Docker. */
+    private static void checkSockets(List<Rule> rules, YamlMapping file) {
+        for (Rule rule : rules) {
+            List<OriginAddress> origins = rule.find(RouteKey.ORIGIN);
+            if (origins != null
+                    && origins.stream()
+                            .anyMatch(each ->
+                                    each.isSocket() && !each.socket().startsWith(SHARED_SOCKETS))) {
+                file.errors()
+                        .add(
+                                file.file() + ":" + rule.source().line(),
+                                "in the configuration of the cluster, a socket must be in "
+                                        + SHARED_SOCKETS
+                                        + "; put a link to it there");
+            }
         }
     }
 

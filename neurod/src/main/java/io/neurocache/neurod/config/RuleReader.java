@@ -7,6 +7,7 @@ import io.neurocache.edge.config.NamedPattern;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.config.S3Access;
+import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.Tokens;
 import java.io.IOException;
@@ -165,6 +166,8 @@ final class RuleReader {
                             RouteKey.RATE_LIMIT,
                             new RateLimit(limit.requests(), limit.period(), ++rateLimitCount));
         }
+        TlsSettings tls = OriginTlsReader.read(mapping, origins);
+        rule = tls == null ? rule : rule.with(RouteKey.ORIGIN_TLS, tls);
         S3Access s3 = s3(mapping, origins);
         return s3 == null ? rule : rule.with(RouteKey.S3, s3);
     }

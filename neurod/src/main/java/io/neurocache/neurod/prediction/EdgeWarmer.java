@@ -192,9 +192,7 @@ final class EdgeWarmer implements WarmedCache {
                 route.origins(),
                 addresses ->
                         addresses.stream()
-                                .map(each ->
-                                        new OriginAddress(each.tls(), each.host(), each.port(), "")
-                                                .toString())
+                                .map(each -> each.withoutPath().toString())
                                 .distinct()
                                 .sorted()
                                 .collect(Collectors.joining(" ")));

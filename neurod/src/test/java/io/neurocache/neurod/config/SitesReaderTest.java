@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +16,14 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Balance;
 import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.config.Site;
+import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -285,6 +288,67 @@ final class SitesReaderTest {
                 Caching.FIXED_TTL, match(routes, "a.example", "img/a").storePolicy().caching());
         assertEquals(
                 Caching.AS_STATED, match(routes, "a.example", "a.css").storePolicy().caching());
+    }
+
+    @Test
+    void readsTheTlsSettingsOfAnOriginAndItsFiles() throws Exception {
+        TestCertificates.in(directory).ofHost("edge.example");
+        String text =
+                """
+                sites:
+                  - hosts: ["*.a.example", a.example]
+                    origin: https://10.0.0.5
+                    origin-tls:
+                      { ca: ca.pem, cert: hosts/edge.example.pem, key: hosts/edge.example-key.pem }
+                    routes: [{ path: /b, origin: "https://b.example", preserve-host: off }]
+                """;
+        OriginSite site = match(read(text), "x.a.example", "").originGroup().site();
+        assertEquals("a.example", site.healthHost());
+        assertTrue(site.tls().toString().endsWith("cert CN=edge.example"), site.tls()::toString);
+        assertEquals(site, match(read(text), "a.example", "").originGroup().site());
+
+        OriginSite other = match(read(text), "a.example", "b").originGroup().site();
+        assertEquals(new OriginSite(site.hosts(), "", TlsSettings.DEFAULT), other);
+
+        Files.delete(directory.resolve("hosts/edge.example.pem"));
+        TestCertificates.in(directory).ofHost("edge.example");
+        assertNotEquals(site, match(read(text), "a.example", "").originGroup().site());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "http://b|server-name: a|has no effect without an https:// origin",
+                "https://b|ca: none.pem|none.pem",
+                "https://b|ca: a, pin: b|ca has no effect beside pin",
+                "https://b|key: a|key requires cert",
+                "https://b|verify: off|server-name",
+            })
+    void rejectsBadTlsSettingsOfAnOrigin(String origin, String tls, String error) throws Exception {
+        String site =
+                "sites: [{ hosts: a.example, origin: '"
+                        + origin
+                        + "', origin-tls: { "
+                        + tls
+                        + " } }]";
+        String errors = errors(site).toString();
+        assertTrue(errors.contains("origins.yaml:1:") && errors.contains(error), errors);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/run/docker.sock, 2", "/etc/neurocache/sockets/app, 0"})
+    void theClusterMayOnlyNameSocketsThatWereMeantForIt(String socket, int errorCount) {
+        String origin = "'unix:" + socket + "'";
+        String text =
+                "sites: { a.example: "
+                        + origin
+                        + " }\norigins: [{ pattern: '**', origin: "
+                        + origin
+                        + " }]";
+        ConfigErrors errors = new ConfigErrors();
+        OriginsFile.parse(OriginsFile.SHARED, text, errors);
+        assertEquals(errorCount, errors.count());
     }
 
     @Test

@@ -41,9 +41,6 @@ final class AddressLoad {
 
     private volatile boolean speaksHttp2;
 
-    /** When the last response head arrived, by {@link PooledCall#nanoTime}; at first long ago. */
-    private volatile long respondedNanos = Long.MIN_VALUE / 2;
-
     OriginStats stats() {
         return stats;
     }
@@ -55,14 +52,6 @@ final class AddressLoad {
 
     void setSpeaksHttp2(boolean now) {
         speaksHttp2 = now;
-    }
-
-    void responded(long nowNanos) {
-        respondedNanos = nowNanos;
-    }
-
-    boolean hasRespondedSince(long nanos) {
-        return respondedNanos - nanos > 0;
     }
 
     int active() {

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,13 @@ abstract class ConnectAttempt {
                                     () -> fail(Kind.UNREACHABLE, late),
                                     timeoutNanos,
                                     TimeUnit.NANOSECONDS);
-            owner.names().resolve(address.host(), owner.loop(), this::resolved);
+            resolve(this::resolved);
         }
+    }
+
+    /** Finds the IP addresses to try. */
+    void resolve(Consumer<HostResolver.Result> callback) {
+        owner.names().resolve(address.host(), owner.loop(), callback);
     }
 
     private void resolved(HostResolver.Result result) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An HTTP/1.1 connection serves one call at a time, an HTTP/2 or HTTP/3 connection many. Both
  * count the same: the limits are on connections that are being opened for a call, HTTP/1.1
  * connections, and calls on shared connections.
+ *
+ * <p>A connection serves only calls with the TLS server name that it was opened with. All names
+ * share the limits, because clients can make up names.
  *
  * <p>While slots are free, any client may take them. Once calls wait:
  *
@@ -137,13 +141,13 @@ final class ConnectionPool {
             call.attemptFailed(CLOSED);
             return;
         }
-        OriginConnection kept = fresh ? null : pollUsable(call.reservation());
+        OriginConnection kept = fresh ? null : pollUsable(call, call.reservation());
         if (kept == null && !fresh && call.reservation() != null) {
-            kept = pollUsable(null);
+            kept = pollUsable(call, null);
         }
         if (kept != null) {
             reuse(kept, call);
-        } else if (hasCapacity()) {
+        } else if (hasCapacity(call)) {
             start(call);
         } else {
             await(call);
@@ -159,7 +163,7 @@ final class ConnectionPool {
     private void start(PooledCall call) {
         open++;
         slots.add(call);
-        SharedConnection connection = sharedConnection();
+        SharedConnection connection = sharedConnection(call);
         if (connection == null) {
             ConnectAttempt attempt = connector.attempt(this, call, call.connectNanos());
             openings.put(call, attempt);
@@ -173,10 +177,10 @@ final class ConnectionPool {
      * Returns a shared connection for another call. One that is too old still serves calls while
      * its successor is being opened.
      */
-    private @Nullable SharedConnection sharedConnection() {
+    private @Nullable SharedConnection sharedConnection(PooledCall call) {
         long maxAgeNanos = openings.isEmpty() ? maxAgeNanos() : 2 * maxAgeNanos();
         for (SharedConnection each : shared) {
-            if (each.hasRoom(maxAgeNanos)) {
+            if (each.hasRoom(call, maxAgeNanos)) {
                 return each;
             }
         }
@@ -251,6 +255,7 @@ final class ConnectionPool {
         }
         PooledCall next = nextWaiting();
         if (next != null
+                && connection.suits(next)
                 && (connection.isReservedFor(null)
                         || connection.isReservedFor(next.reservation()))) {
             stopWaiting(next);
@@ -322,7 +327,11 @@ final class ConnectionPool {
     }
 
     private void failWaiting(FailedAttempt failure) {
-        List<PooledCall> failing = List.copyOf(waiting.keySet());
+        failWaiting(failure, _ -> true);
+    }
+
+    private void failWaiting(FailedAttempt failure, Predicate<PooledCall> isAffected) {
+        List<PooledCall> failing = waiting.keySet().stream().filter(isAffected).toList();
         failing.forEach(this::stopWaiting);
         failing.forEach(call -> call.attemptFailed(failure));
     }
@@ -350,11 +359,12 @@ final class ConnectionPool {
             ahead = null;
         } else {
             openings.remove(call);
+            connection.serverName = call.serverName();
             call.connected(connection.newStream(call));
         }
         for (PooledCall other : List.copyOf(openings.keySet())) {
             ConnectAttempt attempt =
-                    connection.hasRoom(maxAgeNanos()) ? openings.remove(other) : null;
+                    connection.hasRoom(other, maxAgeNanos()) ? openings.remove(other) : null;
             if (attempt != null) {
                 attempt.cancel();
                 other.connected(connection.newStream(other));
@@ -363,6 +373,11 @@ final class ConnectionPool {
         if (closed) {
             connection.retire();
         }
+        shared.stream()
+                .filter(each -> each.streams.isEmpty())
+                .skip(pools.pooling.maxIdle() + 1L)
+                .toList()
+                .forEach(SharedConnection::retire);
         serveWaiting();
     }
 
@@ -377,16 +392,16 @@ final class ConnectionPool {
         openings.remove(call);
         if (connector.isMultiplexed() && shared.isEmpty()) {
             // They wait for this connection.
-            failWaiting(failure);
+            failWaiting(failure, other -> other.serverName().equals(call.serverName()));
         }
         left();
         call.attemptFailed(failure);
     }
 
-    private @Nullable OriginConnection pollUsable(@Nullable Object reservation) {
-        for (OriginConnection kept = firstIdle(reservation);
+    private @Nullable OriginConnection pollUsable(PooledCall call, @Nullable Object reservation) {
+        for (OriginConnection kept = firstIdle(call, reservation);
                 kept != null;
-                kept = firstIdle(reservation)) {
+                kept = firstIdle(call, reservation)) {
             if (kept.isUsable()) {
                 idle.remove(kept);
                 return kept;
@@ -396,9 +411,9 @@ final class ConnectionPool {
         return null;
     }
 
-    private @Nullable OriginConnection firstIdle(@Nullable Object reservation) {
+    private @Nullable OriginConnection firstIdle(PooledCall call, @Nullable Object reservation) {
         for (OriginConnection kept : idle) {
-            if (kept.isReservedFor(reservation)) {
+            if (kept.isReservedFor(reservation) && kept.suits(call)) {
                 return kept;
             }
         }
@@ -407,16 +422,20 @@ final class ConnectionPool {
 
     /**
      * Returns whether another call can be started, after closing an idle connection if the limit is
-     * reached. A shared connection is opened only when no other one is being opened.
+     * reached. A shared connection is opened only when no other one is being opened for that name.
      */
-    private boolean hasCapacity() {
+    private boolean hasCapacity(PooledCall call) {
         int max = pools.pooling.maxConnections();
         if (open >= max && !idle.isEmpty()) {
             idle.getLast().close();
         }
         boolean mayOpen =
-                !connector.hasOneConnection() && (openings.isEmpty() || !connector.isMultiplexed());
-        return open < max && (mayOpen || sharedConnection() != null);
+                !connector.hasOneConnection()
+                        && (!connector.isMultiplexed()
+                                || openings.keySet().stream()
+                                        .noneMatch(other ->
+                                                other.serverName().equals(call.serverName())));
+        return open < max && (mayOpen || sharedConnection(call) != null);
     }
 
     private void await(PooledCall call) {
@@ -501,9 +520,11 @@ final class ConnectionPool {
 
     /** Starts as many waiting calls as can be served now. */
     void serveWaiting() {
-        while (!closed && !waiting.isEmpty() && hasCapacity()) {
-            PooledCall next = nextWaiting();
-            if (next != null) {
+        for (PooledCall next = nextWaiting();
+                !closed && next != null && hasCapacity(next);
+                next = nextWaiting()) {
+            // Closing an idle connection for it may have started it already.
+            if (waiting.containsKey(next)) {
                 stopWaiting(next);
                 start(next);
             }

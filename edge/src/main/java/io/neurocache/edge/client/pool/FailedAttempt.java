@@ -25,6 +25,11 @@ record FailedAttempt(
         return reused && !requestSent && !responseStarted;
     }
 
+    /** Returns whether the server may have closed an idle connection as the request arrived. */
+    boolean mayHaveBeenStale() {
+        return reused && kind == Kind.CLOSED && !responseStarted;
+    }
+
     /** Returns whether the address counts as failing after this. */
     boolean blamesAddress() {
         return switch (kind) {

@@ -10,23 +10,45 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.client.message.S3Signer;
+import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.config.UrlMap;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.time.Instant;
-import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A call to an origin, which tries the addresses of its group one after the other. */
+/**
+ * A call to an origin, which tries the servers of its group one after the other.
+ *
+ * <p>A request that was not sent goes to the next server. One that was sent does so only if its
+ * method is idempotent and no body was sent (RFC 9110 §9.2.2), as far as {@link AddressLoad}
+ * allows.
+ *
+ * <p>A request can cause an error, a timeout or a crash at a server that works for others. Such a
+ * failure only starts a {@link HealthCheck}, so that no client can take a server out.
+ */
 final class FailoverCall extends PooledCall {
+    /** A server works if it has responded to any request within this time. */
+    private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final OriginPool pool;
     private final OriginGroup group;
-    private final Iterator<OriginAddress> addresses;
+
+    /** Those that were not tried yet. */
+    private final List<OriginServer> servers;
+
+    private OriginServer server;
     private OriginAddress address;
+    private String serverName = "";
+
+    /** The last origin for whose first lookup the call has waited. */
+    private @Nullable Origin awaited;
 
     /** That of the address; null before the first attempt and after the last. */
     private @Nullable AddressLoad load;
@@ -34,8 +56,8 @@ final class FailoverCall extends PooledCall {
     /** When the call turned to the address. */
     private long startNanos;
 
-    /** Where a call goes, and on which pool and event loop. */
-    record Target(OriginPool pool, EventLoop loop, OriginGroup group) {}
+    /** Where a call goes, and on which pool and event loop. The call takes the list of servers. */
+    record Target(OriginPool pool, EventLoop loop, OriginGroup group, List<OriginServer> servers) {}
 
     FailoverCall(
             Target target,
@@ -46,40 +68,102 @@ final class FailoverCall extends PooledCall {
         super(target.loop, head, bodyLength, caller, listener);
         this.pool = target.pool;
         this.group = target.group;
-        List<OriginAddress> ordered =
-                caller().login() == null
-                        ? pool.balancer().order(group, head(), caller())
-                        : pool.balancer().orderForLogin(group, caller());
-        this.addresses = pool.health().order(ordered).iterator();
-        this.address = addresses.next();
+        this.servers = target.servers;
+        this.server = servers.removeFirst();
+        this.address = server.origin.address;
+    }
+
+    private void next() {
+        server = servers.removeFirst();
+        address = server.origin.address;
     }
 
     @Override
     void acquire(boolean fresh) {
+        if (server.ips.isEmpty()
+                && !address.isSocket()
+                && !isProbe()
+                && !server.origin.equals(awaited)) {
+            awaited = server.origin;
+            var _ = awaited.firstLookup.thenRunAsync(this::resolved, loop());
+            return;
+        }
         if (load == null) {
-            int max = group.rules().maxRequests();
+            int max = maxRequests();
             if (max > 0) {
-                pool.serverLoad(address).limited(nanoTime());
+                pool.load(address.withoutPath()).limited(nanoTime());
             }
             AddressLoad next = pool.load(address);
             if (isCounted() && !(max == 0 ? next.start(0) : next.start(this, max))) {
                 String detail = "it already has " + max + " requests (max-requests)";
+                servers.removeIf(other -> other.origin.equals(server.origin));
                 attemptFailed(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
                 return;
             }
             load = next;
+            server.active.incrementAndGet();
             startNanos = nanoTime();
         }
-        enter(pool.connections().at(loop(), new TcpConnector(pool, address, usesHttp2())), fresh);
+        serverName = serverName(group.rules().s3() == null ? head().authority() : "");
+        var connector =
+                new TcpConnector(pool, address, server.ips, group.site().tls(), usesHttp2());
+        enter(pool.connections().at(loop(), connector), fresh);
+    }
+
+    /** Continues with the servers that the name has turned out to have. */
+    private void resolved() {
+        if (!isOver()) {
+            servers.addAll(0, LoadBalancer.order(server.origin, group.rules(), head(), caller()));
+            next();
+            acquire(false);
+        }
+    }
+
+    private int maxRequests() {
+        return isProbe() ? 0 : group.rules().maxRequests();
+    }
+
+    private String serverName(String authority) {
+        return OriginTls.serverName(address, group.site().tls(), authority);
+    }
+
+    @Override
+    String serverName() {
+        return serverName;
+    }
+
+    OriginSite site() {
+        return group.site();
+    }
+
+    @Override
+    boolean failOver(ResponseHead response) {
+        if (isProbe()
+                || !HealthCheck.isUnavailable(response.status())
+                || !server.origin.hasAlternatives(group)) {
+            return false;
+        }
+        suspect();
+        boolean mayTryNext =
+                mayRepeatNow()
+                        && !servers.isEmpty()
+                        && servers.getFirst().outage() == null
+                        && (load == null || load.takeRepetition());
+        if (mayTryNext) {
+            attemptEnded(OriginStats.Result.SERVER_ERROR);
+            next();
+        }
+        return mayTryNext;
+    }
+
+    /** Checks the whole group, so that an error that all servers have takes out none of them. */
+    private void suspect() {
+        group.addresses().forEach(each -> pool.origin(group, each).suspect(group, loop()));
     }
 
     @Override
     ResponseHead responded(ResponseHead response) {
-        pool.health().succeeded(address);
-        stats().succeeded();
-        if (load != null) {
-            load.responded(nanoTime());
-        }
+        server.responded(nanoTime());
         if (!isProbe()) {
             stats().responded(nanoTime() - startNanos);
         }
@@ -91,7 +175,7 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean mayRetry(FailedAttempt failedAttempt) {
-        return failedAttempt.wasStale();
+        return failedAttempt.wasStale() || (failedAttempt.mayHaveBeenStale() && mayRepeatNow());
     }
 
     @Override
@@ -99,21 +183,40 @@ final class FailoverCall extends PooledCall {
         boolean isSentPrefetch = caller().isPrefetch() && failedAttempt.requestSent();
         // A filter against bots may close the connection, and still serve visitors.
         boolean mayBeFiltered = isSentPrefetch && failedAttempt.kind() == Kind.CLOSED;
-        if (failedAttempt.blamesAddress() && !mayBeFiltered && !mayBeWrongProtocol(failedAttempt)) {
-            pool.health().failed(address);
-            stats().failed(failedAttempt.detail());
+        if (failedAttempt.blamesAddress()
+                && !mayBeFiltered
+                && !mayBeWrongProtocol(failedAttempt)
+                && !mayBeWrongName(failedAttempt)) {
+            blame(failedAttempt);
         }
         boolean mayTryNext =
                 !isSentPrefetch
                         && (!hasSentBody() || (!failedAttempt.requestSent() && rewindBody()))
                         && failedAttempt.mayTryElsewhere(isIdempotent())
-                        && addresses.hasNext()
+                        && !servers.isEmpty()
                         && (!failedAttempt.requestSent() || load == null || load.takeRepetition());
         attemptEnded(OriginStats.Result.of(failedAttempt.kind()));
         if (mayTryNext) {
-            address = addresses.next();
+            next();
         }
         return mayTryNext;
+    }
+
+    private void blame(FailedAttempt failedAttempt) {
+        if (failedAttempt.requestSent()
+                && !isProbe()
+                && server.origin.hasAlternatives(group)
+                && server.hasRespondedSince(nanoTime() - ALIVE_NANOS)) {
+            suspect();
+        } else {
+            server.failed(failedAttempt.detail(), nanoTime());
+        }
+    }
+
+    /** Returns whether the server may just have no certificate for the client's host. */
+    private boolean mayBeWrongName(FailedAttempt failedAttempt) {
+        return failedAttempt.detail().startsWith(TcpConnector.TLS_ERROR)
+                && !serverName.equals(serverName(group.site().healthHost()));
     }
 
     @Override
@@ -121,7 +224,10 @@ final class FailoverCall extends PooledCall {
         if (!isProbe()) {
             stats().ended(result);
         }
-        if (load != null && group.rules().maxRequests() > 0) {
+        if (load != null) {
+            server.active.decrementAndGet();
+        }
+        if (load != null && maxRequests() > 0) {
             load.end(this);
         } else if (load != null && isCounted()) {
             load.end();
@@ -133,7 +239,7 @@ final class FailoverCall extends PooledCall {
      * A prefetch without a limit must not use up the one that another route has for the address.
      */
     private boolean isCounted() {
-        return group.rules().maxRequests() > 0 || !caller().isPrefetch();
+        return maxRequests() > 0 || !caller().isPrefetch();
     }
 
     @Override
@@ -199,7 +305,7 @@ final class FailoverCall extends PooledCall {
 
     /** Returns whether the address responds to others, so that it is this request that is slow. */
     private boolean isOriginAlive() {
-        return load != null && load.hasRespondedSince(nanoTime() - silenceNanos() / 2);
+        return server.hasRespondedSince(nanoTime() - silenceNanos() / 2);
     }
 
     /**
@@ -227,7 +333,7 @@ final class FailoverCall extends PooledCall {
 
     /** Returns whether another address may get the request after this one has received it. */
     private boolean mayTryNext() {
-        return !hasSentBody() && isIdempotent() && addresses.hasNext();
+        return !hasSentBody() && isIdempotent() && !servers.isEmpty();
     }
 
     private boolean isIdempotent() {

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the addresses of a group for each request. Safe from any thread: all event loops share it.
+ * Orders the addresses of a group, and the servers of each, for a request. Safe from any thread:
+ * all event loops share it.
  */
 final class LoadBalancer {
     private static final int MAX_ADDRESSES = 4096;
@@ -22,12 +25,10 @@ final class LoadBalancer {
     private final ConcurrentMap<OriginAddress, AddressLoad> loads = new ConcurrentHashMap<>();
 
     /**
-     * An address with what decides on its place. The lowest load comes first, then the lowest draw.
+     * An address or server with what decides on its place. The lowest load comes first, then the
+     * lowest draw.
      */
-    private record Candidate(OriginAddress address, double load, double draw) {
-        static final Comparator<Candidate> ORDER =
-                Comparator.comparingDouble(Candidate::load).thenComparingDouble(Candidate::draw);
-    }
+    private record Candidate<T>(T choice, double load, double draw) {}
 
     /** Returns the load of an address. */
     AddressLoad load(OriginAddress address) {
@@ -42,56 +43,59 @@ final class LoadBalancer {
     List<OriginAddress> order(OriginGroup group, RequestHead head, Caller caller) {
         List<OriginAddress> addresses = group.addresses();
         OriginRules rules = group.rules();
-        if (addresses.size() == 1) {
-            return addresses;
+        return addresses.size() == 1 || rules.balance() == OriginRules.Balance.FIRST
+                ? addresses
+                : order(
+                        addresses,
+                        rules.weights(),
+                        key(rules, head, caller),
+                        address -> load(address).active());
+    }
+
+    /** Does the same for the servers of one address, which have no order of their own. */
+    static List<OriginServer> order(
+            Origin origin, OriginRules rules, RequestHead head, Caller caller) {
+        List<OriginServer> servers = origin.servers();
+        return servers.size() == 1
+                ? servers
+                : order(
+                        servers,
+                        List.of(),
+                        key(rules, head, caller),
+                        server -> server.active.get());
+    }
+
+    /** Returns what requests for the same server have in common; null if the load decides. */
+    private static @Nullable String key(OriginRules rules, RequestHead head, Caller caller) {
+        if (caller.login() != null || rules.balance() == OriginRules.Balance.CLIENT) {
+            return caller.client().toString();
         }
-        return switch (rules.balance()) {
-            case FIRST -> addresses;
-            case LEAST_REQUESTS -> byLoad(addresses, rules.weights());
-            case URL -> byHash(addresses, rules.weights(), head.target());
-            case CLIENT -> byHash(addresses, rules.weights(), caller.client().toString());
-        };
+        return rules.balance() == OriginRules.Balance.URL ? head.target() : null;
     }
 
-    /** Returns a ranking that is the same for all requests of a client. */
-    List<OriginAddress> orderForLogin(OriginGroup group, Caller caller) {
-        return group.rules().balance() == OriginRules.Balance.FIRST
-                ? group.addresses()
-                : byHash(group.addresses(), group.rules().weights(), caller.client().toString());
-    }
-
-    private List<OriginAddress> byLoad(List<OriginAddress> addresses, List<Integer> weights) {
-        List<Candidate> candidates = new ArrayList<>(addresses.size());
-        for (int i = 0; i < addresses.size(); i++) {
-            OriginAddress address = addresses.get(i);
+    private static <T> List<T> order(
+            List<T> choices, List<Integer> weights, @Nullable String key, ToIntFunction<T> active) {
+        List<Candidate<T>> candidates = new ArrayList<>(choices.size());
+        for (int i = 0; i < choices.size(); i++) {
+            T choice = choices.get(i);
             int weight = weight(weights, i);
-            AddressLoad load = loads.get(address);
-            double active = load == null ? 0 : load.active();
-            double random = 1 - ThreadLocalRandom.current().nextDouble();
-            candidates.add(new Candidate(address, active / weight, draw(random, weight)));
+            double load = key == null ? (double) active.applyAsInt(choice) / weight : 0;
+            double uniform =
+                    key == null ? 1 - ThreadLocalRandom.current().nextDouble() : hash(key, choice);
+            candidates.add(new Candidate<>(choice, load, draw(uniform, weight)));
         }
-        return sorted(candidates);
+        candidates.sort(
+                Comparator.<Candidate<T>>comparingDouble(Candidate::load)
+                        .thenComparingDouble(Candidate::draw));
+        return candidates.stream().map(Candidate::choice).toList();
     }
 
     /**
-     * Rendezvous hashing: if an address is added or removed, only its own share of the keys moves.
+     * Rendezvous hashing: if a choice is added or removed, only its own share of the keys moves.
      */
-    private static List<OriginAddress> byHash(
-            List<OriginAddress> addresses, List<Integer> weights, String key) {
-        List<Candidate> candidates = new ArrayList<>(addresses.size());
-        for (int i = 0; i < addresses.size(); i++) {
-            OriginAddress address = addresses.get(i);
-            long pair = (long) key.hashCode() << 32 ^ address.toString().hashCode();
-            long bits = Hashes.mix(pair + 0x9e3779b97f4a7c15L);
-            double uniform = ((bits >>> 11) + 1) * 0x1.0p-53;
-            candidates.add(new Candidate(address, 0, draw(uniform, weight(weights, i))));
-        }
-        return sorted(candidates);
-    }
-
-    private static List<OriginAddress> sorted(List<Candidate> candidates) {
-        candidates.sort(Candidate.ORDER);
-        return candidates.stream().map(Candidate::address).toList();
+    private static double hash(String key, Object choice) {
+        long pair = (long) key.hashCode() << 32 ^ choice.toString().hashCode();
+        return ((Hashes.mix(pair + 0x9e3779b97f4a7c15L) >>> 11) + 1) * 0x1.0p-53;
     }
 
     private static int weight(List<Integer> weights, int index) {

@@ -66,6 +66,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginConnection.class);
 
+    /**
+     * How long a connection may have been idle for a request that cannot be repeated, if the origin
+     * states no time. Servers close idle connections after a second at the earliest.
+     */
+    private static final long SURELY_OPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final ConnectionPool owner;
     private final Channel channel;
     private final ResponseDecoder decoder;
@@ -86,10 +92,16 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
     /** Which calls may use it; null for all. */
     private @Nullable Object reservation;
 
+    private String serverName = "";
+
+    /** Until when it may take a request that cannot be repeated. */
+    private long surelyOpenUntilNanos;
+
     private RequestBodyWriter body;
     private ResponseFraming framing = new ResponseFraming.None();
     private boolean keepAlive;
     private long idleNanos;
+    private long surelyOpenNanos;
     private int interims;
     private boolean skipsInterimEnd;
 
@@ -130,6 +142,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         body = new RequestBodyWriter(channel, next.bodyLength());
         silence.start(next.silenceNanos());
         reservation = next.reservation();
+        serverName = next.serverName();
         keepAlive = owner.keepsConnections() && next.mayKeepConnection();
         ByteBuf bytes = RequestWriter.head(channel.alloc(), head, next.bodyLength(), keepAlive);
         channel.writeAndFlush(bytes).addListener(done -> headWritten(next, done));
@@ -140,17 +153,27 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         return Objects.equals(reservation, wanted);
     }
 
+    /** Returns whether it has the server name of a call, and cannot fail it by being closed now. */
+    boolean suits(PooledCall next) {
+        return serverName.equals(next.serverName())
+                && (next.isRepeatable() || isLogin() || next.nanoTime() - surelyOpenUntilNanos < 0)
+                && ConnectionPool.isEstablished(channel);
+    }
+
+    private boolean isLogin() {
+        return reservation != null && !isReservedFor(PooledCall.WITH_BODY);
+    }
+
     /**
      * Returns whether the connection can take another request and is not too old. A login would end
      * with its connection, so that has no maximum age.
      */
     boolean isUsable() {
-        boolean isLogin = reservation != null && !isReservedFor(PooledCall.WITH_BODY);
         boolean isOld =
-                !isLogin
+                !isLogin()
                         && channel.eventLoop().ticker().nanoTime() - madeNanos
                                 >= owner.maxAgeNanos();
-        return phase == Phase.IDLE && !isOld && ConnectionPool.isEstablished(channel);
+        return phase == Phase.IDLE && !isOld && channel.isActive();
     }
 
     /** Closes the connection if it is not reused within its idle time. */
@@ -362,6 +385,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
             fail(Kind.MALFORMED, rejected.reason());
             return;
         }
+        if (head.status() == 408 && used && current.mayRepeatNow()) {
+            // Some servers send this when they close an idle connection (RFC 9110 §15.5.9).
+            responseStarted = false;
+            fail(Kind.CLOSED, "the idle connection timed out");
+            return;
+        }
         // An origin that responds early, redirects or rejects may not have read the body.
         boolean mayHaveUnreadBody =
                 isReservedFor(PooledCall.WITH_BODY) && (!body.isComplete() || head.status() >= 300);
@@ -370,6 +399,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                         && !mayHaveUnreadBody
                         && ResponseFraming.keepsConnection(framing, head, http10);
         idleNanos = ResponseFraming.idleNanos(head.fields(), owner.usualIdleNanos());
+        surelyOpenNanos = ResponseFraming.idleNanos(head.fields(), SURELY_OPEN_NANOS);
         phase = Phase.BODY;
         silence.progressed();
         if (ResponseFraming.isEventStream(head)) {
@@ -422,6 +452,7 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
                         && !decoder.hasLeftover();
         if (reusable) {
             phase = Phase.ENDED;
+            surelyOpenUntilNanos = current.nanoTime() + surelyOpenNanos;
             channel.eventLoop().execute(this::settle);
         } else {
             close();

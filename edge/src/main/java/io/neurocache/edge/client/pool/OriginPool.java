@@ -16,7 +16,18 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginSite;
+import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.RequestHead;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
@@ -25,10 +36,8 @@ import javax.net.ssl.SSLException;
  * <p>Safe from any thread. Each call belongs to the event loop on which it was started. Only DNS
  * results, health and counters are shared between event loops.
  *
- * <p>With one address, a request is repeated only if a kept-alive connection turns out to be closed
- * before the request was sent. With several, the next one is tried if connecting fails. It is also
- * tried after a timeout or a closed connection, if the method is idempotent and no body was sent
- * (RFC 9110 §9.2.2), as far as {@link AddressLoad} allows it.
+ * <p>It keeps an {@link Origin} for each address that a site uses. {@link FailoverCall} says when a
+ * request is repeated.
  */
 public final class OriginPool implements OriginClient, AutoCloseable {
     /** How much origins may send ahead of slow clients over HTTP/2, besides the initial windows. */
@@ -38,11 +47,15 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     private final ConnectionPools connections;
     private final ChannelFactory<? extends Channel> sockets;
     private final OriginTls tls;
-    private final HealthTracker<OriginAddress> health;
+    private final OriginOptions.Health rules;
+    private final Map<Use, Origin> origins = new ConcurrentHashMap<>();
     private final LoadBalancer balancer = new LoadBalancer();
     private final FailureLog failureLog = new FailureLog();
     private final BufferBudget readAhead = new BufferBudget(MAX_READ_AHEAD_BYTES);
-    private final HealthProbes probes;
+    private final Future<?> timer;
+
+    /** What identifies an {@link Origin}. Clients have no influence on it. */
+    private record Use(OriginAddress address, OriginSite site, String healthPath) {}
 
     /**
      * Creates a pool for the event loops of a group, which the caller must close.
@@ -53,27 +66,27 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             EventLoopGroup group,
             ChannelFactory<? extends Channel> sockets,
             OriginOptions options) {
-        OriginOptions.Health rules = options.health();
+        this.rules = options.health();
         this.connections =
                 new ConnectionPools(group, options.pooling(), options.limits(), rules.pingAfter());
         this.sockets = sockets;
         this.tls = new OriginTls(options.authorities());
-        this.health =
-                new HealthTracker<>(
-                        rules.firstPenalty(), rules.maxPenalty(), group.ticker()::nanoTime);
         this.ticker = group.ticker();
-        this.probes = new HealthProbes(group.next(), this, rules, health);
-        probes.start();
+        EventLoop loop = group.next();
+        long nanos = rules.probeInterval().toNanos();
+        this.timer =
+                loop.scheduleWithFixedDelay(
+                        () -> maintain(loop), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Prepares TLS to origins. The first call takes time and memory, so it must not be made on an
-     * event loop. Must have returned before a request is sent to an origin with TLS.
+     * Prepares TLS to origins. That takes time and memory, so it must not run on an event loop.
      *
-     * @throws SSLException when the certificate authorities cannot be used
+     * @param used all settings that requests will have from now on
+     * @throws SSLException when the certificate authorities or a key cannot be used
      */
-    public void prepareTls() throws SSLException {
-        tls.prepare();
+    public void prepareTls(Set<TlsSettings> used) throws SSLException {
+        tls.prepare(used);
     }
 
     @Override
@@ -85,18 +98,58 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             Caller caller,
             OriginListener listener) {
         connections.check(loop);
-        FailoverCall.Target target = new FailoverCall.Target(this, loop, group);
-        FailoverCall call = new FailoverCall(target, head, bodyLength, caller, listener);
-        probes.used(group);
-        return call.start();
+        List<OriginServer> servers = new ArrayList<>();
+        for (OriginAddress address : balancer.order(group, head, caller)) {
+            Origin origin = origin(group, address);
+            origin.used(group, loop);
+            servers.addAll(LoadBalancer.order(origin, group.rules(), head, caller));
+        }
+        var target = new FailoverCall.Target(this, loop, group, healthyFirst(servers));
+        return new FailoverCall(target, head, bodyLength, caller, listener).start();
     }
 
-    /** Sends a health check, which does not count as a use of the address. */
-    void probe(EventLoop loop, OriginGroup group, RequestHead head, OriginListener listener) {
-        FailoverCall.Target target = new FailoverCall.Target(this, loop, group);
-        FailoverCall call = new FailoverCall(target, head, 0, Caller.EDGE, listener);
-        call.leaveOutOfStats();
-        call.start();
+    Origin origin(OriginGroup group, OriginAddress address) {
+        return origins.computeIfAbsent(
+                new Use(address, group.site(), group.healthPath()),
+                _ -> new Origin(this, address, group, rules));
+    }
+
+    private List<OriginServer> healthyFirst(List<OriginServer> servers) {
+        if (servers.size() > 1) {
+            // Reads each rank once: ranks that change during sorting would break it.
+            long now = ticker.nanoTime();
+            Map<OriginServer, Long> ranks = new HashMap<>();
+            servers.forEach(server -> ranks.put(server, server.rank(now)));
+            servers.sort(Comparator.comparing(server -> ranks.getOrDefault(server, 0L)));
+        }
+        return servers;
+    }
+
+    /** Starts a health check, unless the server has one in progress. */
+    void check(EventLoop loop, OriginServer server, OriginGroup group) {
+        if (server.startCheck()) {
+            HealthCheck check = new HealthCheck(server, group);
+            var target =
+                    new FailoverCall.Target(this, loop, group, new ArrayList<>(List.of(server)));
+            FailoverCall call = new FailoverCall(target, check.request(), 0, Caller.EDGE, check);
+            call.leaveOutOfStats();
+            call.start();
+        }
+    }
+
+    private void maintain(EventLoop loop) {
+        origins.forEach((use, origin) -> {
+            if (origin.isExpired(ticker.nanoTime())) {
+                origins.remove(use);
+                origin.close();
+            } else {
+                origin.maintain(loop);
+            }
+        });
+    }
+
+    long nanoTime() {
+        return ticker.nanoTime();
     }
 
     ConnectionPools connections() {
@@ -109,10 +162,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     OriginTls tls() {
         return tls;
-    }
-
-    LoadBalancer balancer() {
-        return balancer;
     }
 
     FailureLog failureLog() {
@@ -128,14 +177,17 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         return connections.names;
     }
 
-    /** Returns the health of the addresses. */
-    HealthTracker<OriginAddress> health() {
-        return health;
-    }
-
     @Override
     public boolean isFailing(OriginGroup group) {
-        return health.areFailing(group.addresses());
+        for (OriginAddress address : group.addresses()) {
+            Origin origin = origins.get(new Use(address, group.site(), group.healthPath()));
+            if (origin == null
+                    || origin.servers().stream()
+                            .anyMatch(server -> server.backoff.failures() == 0)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
@@ -143,12 +195,14 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         long now = ticker.nanoTime();
         return OriginClient.super.isLimited(group)
                 || group.addresses().stream()
-                        .anyMatch(address -> serverLoad(address).isLimited(now));
+                        .anyMatch(address -> load(address.withoutPath()).isLimited(now));
     }
 
     @Override
     public boolean takeRetry(OriginGroup group) {
-        return health.takeRetry(group.addresses());
+        return group.addresses().stream()
+                .flatMap(address -> origin(group, address).servers().stream())
+                .anyMatch(server -> server.backoff.takeRetry(ticker.nanoTime()));
     }
 
     /** Returns the calls to an address. */
@@ -158,11 +212,6 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     AddressLoad load(OriginAddress address) {
         return balancer.load(address);
-    }
-
-    /** Returns the load of an address without its path. */
-    AddressLoad serverLoad(OriginAddress address) {
-        return load(new OriginAddress(address.tls(), address.host(), address.port(), ""));
     }
 
     public PoolCounters counters() {
@@ -175,7 +224,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
      */
     @Override
     public void close() {
-        probes.stop();
+        timer.cancel(false);
         connections.close();
     }
 }

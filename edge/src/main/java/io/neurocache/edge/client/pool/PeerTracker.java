@@ -44,11 +44,12 @@ final class PeerTracker {
     private static final int WEIGHT = 5;
 
     private final Map<PeerAddress, Known> peers = new ConcurrentHashMap<>();
-    private final HealthTracker<PeerAddress> health;
+    private final Map<PeerAddress, Backoff> failing = new ConcurrentHashMap<>();
+    private final PeerOptions.BackOff backOff;
     private final LongSupplier nanoTime;
 
     PeerTracker(PeerOptions.BackOff backOff, LongSupplier nanoTime) {
-        this.health = new HealthTracker<>(backOff.first(), backOff.max(), nanoTime);
+        this.backOff = backOff;
         this.nanoTime = nanoTime;
     }
 
@@ -71,8 +72,7 @@ final class PeerTracker {
     /** Records the time from a request to the first byte of its response. */
     void responded(PeerAddress peer, long nanos) {
         Known sample = new Known(Math.max(0, nanos), nanoTime.getAsLong());
-        if (isSuspect(peer)) {
-            health.succeeded(peer);
+        if (failing.remove(peer) != null) {
             peers.remove(peer);
         }
         peers.merge(
@@ -93,23 +93,26 @@ final class PeerTracker {
      */
     int failed(PeerAddress peer) {
         peers.put(peer, new Known(FAILED_NANOS, nanoTime.getAsLong()));
-        health.failed(peer);
-        return health.failures(peer);
+        Backoff backoff =
+                failing.computeIfAbsent(peer, _ -> new Backoff(backOff.first(), backOff.max()));
+        backoff.failed(nanoTime.getAsLong());
+        return backoff.failures();
     }
 
     /** Returns whether the last connection attempt failed and no response has arrived since. */
     boolean isSuspect(PeerAddress peer) {
-        return health.failures(peer) > 0;
+        return failing.containsKey(peer);
     }
 
     /** Returns the remaining back-off; 0 if the peer may be tried. */
     long leftNanos(PeerAddress peer) {
-        return health.leftNanos(peer);
+        Backoff backoff = failing.get(peer);
+        return backoff == null ? 0 : backoff.leftNanos(nanoTime.getAsLong());
     }
 
     /** Removes all other peers. */
     void retain(Set<PeerAddress> members) {
-        peers.keySet().stream().filter(peer -> !members.contains(peer)).forEach(health::remove);
+        failing.keySet().retainAll(members);
         peers.keySet().retainAll(members);
     }
 

@@ -18,6 +18,7 @@ import io.neurocache.edge.http.ResponseHead;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,9 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
      * How much of a body is kept until the origin responds, in case that it refuses the request.
      */
     private static final int MAX_KEPT_BYTES = 64 << 10;
+
+    /** A server that fails a request within this time has not done much work for it. */
+    private static final long AT_ONCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final byte[] NOTHING = {};
 
@@ -147,6 +151,16 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     /** Records a failure at the current address. Returns true if it has selected another one. */
     abstract boolean failOver(FailedAttempt failedAttempt);
 
+    /** Returns true if it has selected another address instead of passing this response on. */
+    boolean failOver(ResponseHead response) {
+        return false;
+    }
+
+    /** Returns the name for TLS, which its connection must have been opened with; may be empty. */
+    String serverName() {
+        return "";
+    }
+
     /** Records how the last attempt ended, unless {@link #failOver} has. */
     void attemptEnded(OriginStats.Result result) {}
 
@@ -179,6 +193,20 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
 
     Caller caller() {
         return caller;
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /** Returns whether the request has no effect, and may be sent on another connection. */
+    boolean isRepeatable() {
+        return head.isSafe() && bodyLength == 0 && caller.login() == null && !caller.isPrefetch();
+    }
+
+    /** Returns whether it is repeatable and was sent only a moment ago. */
+    boolean mayRepeatNow() {
+        return isRepeatable() && connectedForNanos() < AT_ONCE_NANOS;
     }
 
     boolean isProbe() {
@@ -315,6 +343,14 @@ abstract sealed class PooledCall implements OriginCall permits FailoverCall, Pee
     }
 
     void responseHead(ResponseHead response, long length) {
+        if (listener != null && failOver(response)) {
+            detach();
+            leavePool();
+            sending = false;
+            triedFresh = false;
+            acquire(false);
+            return;
+        }
         dropSentBody();
         status = response.status();
         ResponseHead passed = responded(response);

@@ -29,6 +29,9 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     /** For how many periods of {@link ConnectionPool#pingNanos} nothing has arrived. */
     int silentPeriods;
 
+    /** The name for TLS of the call for which it was opened. */
+    String serverName = "";
+
     private final SilenceTimer silence;
     private final long madeNanos;
     private int resetsLeft;
@@ -74,9 +77,10 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
         return closeReason;
     }
 
-    /** Returns whether it can take another request and is not older than this. */
-    boolean hasRoom(long maxAgeNanos) {
+    /** Returns whether it can take a call and is not older than this. */
+    boolean hasRoom(PooledCall call, long maxAgeNanos) {
         return !isDraining
+                && serverName.equals(call.serverName())
                 && owner.loop().ticker().nanoTime() - madeNanos < maxAgeNanos
                 && mayOpenStream();
     }

@@ -6,24 +6,46 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.config.TlsSettings;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.security.cert.CertificateParsingException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to an origin by TCP, with or without TLS. Each IP address gets its share of the time, so
- * that a broken IPv6 route does not use up all of it.
+ * Connects to an origin by TCP, with or without TLS, or by a Unix socket. Each IP address gets its
+ * share of the time, so that a broken IPv6 route does not use up all of it.
  *
+ * @param ips those of one {@link OriginServer}; empty to resolve the name
  * @param http2 whether to offer HTTP/2 in TLS, or to use it without TLS
  */
-record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implements Connector {
+record TcpConnector(
+        OriginPool pool,
+        OriginAddress origin,
+        List<InetAddress> ips,
+        TlsSettings settings,
+        boolean http2)
+        implements Connector {
+    /** How the reason starts if a handshake fails. */
+    static final String TLS_ERROR = "TLS: ";
 
     @Override
     public HostPort address() {
@@ -43,31 +65,55 @@ record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implem
     @Override
     public ConnectAttempt attempt(
             ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
-        return new Attempt(owner, call, timeoutNanos);
+        return new Attempt(owner, (FailoverCall) Objects.requireNonNull(call), timeoutNanos);
     }
 
     private final class Attempt extends ConnectAttempt {
+        private final FailoverCall first;
         private Pipeline current = new Pipeline();
 
-        Attempt(ConnectionPool owner, @Nullable PooledCall call, long timeoutNanos) {
+        Attempt(ConnectionPool owner, FailoverCall call, long timeoutNanos) {
             super(owner, call, timeoutNanos);
+            this.first = call;
+        }
+
+        @Override
+        void resolve(Consumer<HostResolver.Result> callback) {
+            if (origin.isSocket()) {
+                callback.accept(new HostResolver.Known(List.of(InetAddress.getLoopbackAddress())));
+            } else if (ips.isEmpty()) {
+                super.resolve(callback);
+            } else {
+                callback.accept(new HostResolver.Known(ips));
+            }
         }
 
         @Override
         ChannelFuture open(InetSocketAddress target, long shareNanos) {
             current = new Pipeline();
-            return new Bootstrap()
-                    .group(owner.loop())
-                    .channelFactory(pool.sockets())
-                    .disableResolver()
-                    .option(ChannelOption.TCP_NODELAY, true)
-                    // The response may have arrived although a write failed.
-                    .option(ChannelOption.AUTO_CLOSE, false)
-                    .option(
-                            ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                            (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
-                    .handler(current)
-                    .connect(target);
+            Bootstrap bootstrap =
+                    new Bootstrap()
+                            .group(owner.loop())
+                            .disableResolver()
+                            // The response may have arrived although a write failed.
+                            .option(ChannelOption.AUTO_CLOSE, false)
+                            .option(
+                                    ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                                    (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
+                            .handler(current);
+            if (!origin.isSocket()) {
+                return bootstrap
+                        .channelFactory(pool.sockets())
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .connect(target);
+            }
+            return owner.loop() instanceof IoEventLoop io && io.isIoType(EpollIoHandler.class)
+                    ? bootstrap
+                            .channel(EpollDomainSocketChannel.class)
+                            .connect(new DomainSocketAddress(origin.socket()))
+                    : bootstrap
+                            .channel(NioDomainSocketChannel.class)
+                            .connect(UnixDomainSocketAddress.of(origin.socket()));
         }
 
         @Override
@@ -81,7 +127,7 @@ record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implem
                     .addListener(shaken -> {
                         if (!shaken.isSuccess()) {
                             // Final: the other IP addresses of the host have the same certificate.
-                            fail(Kind.UNREACHABLE, "TLS: " + reason(shaken.cause()));
+                            fail(Kind.UNREACHABLE, TLS_ERROR + reason(shaken.cause()));
                         }
                     });
         }
@@ -94,7 +140,7 @@ record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implem
             if (pipeline.http2Connection != null) {
                 owner.opened(call, pipeline.http2Connection);
             } else if (pipeline.originConnection != null) {
-                owner.opened(Objects.requireNonNull(call), pipeline.originConnection);
+                owner.opened(first, pipeline.originConnection);
             }
         }
 
@@ -105,9 +151,10 @@ record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implem
             private @Nullable SslHandler tls;
 
             @Override
-            protected void initChannel(Channel made) {
+            protected void initChannel(Channel made) throws SSLException {
                 if (origin.tls()) {
-                    tls = pool.tls().handler(made.alloc(), origin, http2);
+                    var server = new HostPort(first.serverName(), origin.port());
+                    tls = pool.tls().handler(made.alloc(), server, settings, http2);
                     tls.setHandshakeTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
                     made.pipeline().addLast(tls, new Negotiation(this));
                 } else {
@@ -138,10 +185,18 @@ record TcpConnector(OriginPool pool, OriginAddress origin, boolean http2) implem
 
             @Override
             protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
-                if (isCurrent(ctx.channel())) {
-                    pipeline.addTo(ctx.channel(), protocol.equals(ApplicationProtocolNames.HTTP_2));
-                    succeed(pipeline);
+                if (!isCurrent(ctx.channel())) {
+                    return;
                 }
+                try {
+                    SSLSession session = Objects.requireNonNull(pipeline.tls).engine().getSession();
+                    pool.tls().verify(session, origin, first.site(), first.serverName());
+                } catch (SSLException | CertificateParsingException e) {
+                    fail(Kind.UNREACHABLE, TLS_ERROR + reason(e));
+                    return;
+                }
+                pipeline.addTo(ctx.channel(), protocol.equals(ApplicationProtocolNames.HTTP_2));
+                succeed(pipeline);
             }
 
             /** Does nothing: the future of the handshake fails, too. */

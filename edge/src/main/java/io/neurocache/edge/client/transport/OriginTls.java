@@ -11,67 +11,187 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
+import io.neurocache.edge.config.OriginSite;
+import io.neurocache.edge.config.TlsSettings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.2 and 1.3 to origins. Checks certificates against the authorities and the host name, and
- * resumes sessions. Safe from any thread.
+ * TLS 1.2 and 1.3 to origins, with resumed sessions. Safe from any thread.
  *
- * <p>Nothing is loaded until {@link #prepare}, because the JDK's 150 authorities take time and
- * memory, which a node with only plain HTTP origins does not need.
+ * <p>The handshake checks the chain of a certificate, and {@link #verify} its names: the JDK can
+ * check only one name, and none with an underscore.
+ *
+ * <p>Nothing is loaded until it is needed, because the JDK's 150 authorities take time and memory,
+ * which a node with only plain HTTP origins does not need.
  */
 public final class OriginTls {
     /** The timeout for sending close_notify when a connection is closed. */
     private static final long CLOSE_MILLIS = 1000;
 
+    private static final ApplicationProtocolConfig HTTP2_OR_1 =
+            new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    ApplicationProtocolNames.HTTP_2,
+                    ApplicationProtocolNames.HTTP_1_1);
+
+    /** The tags of host names and IP addresses among alternative names (RFC 5280 §4.2.1.6). */
+    private static final Set<Object> HOST_TAGS = Set.of(2, 7);
+
+    private static final Pattern COMMON_NAME = Pattern.compile("(?:^|(?<!\\\\),)CN=([^,]+)");
+
     /** PEM files of authorities to trust in addition to those of the JDK. */
     private final List<Path> authorities;
 
-    private record Contexts(SslContext http1, SslContext http2) {}
+    /** The contexts of some settings, and the certificates that the operator has named for them. */
+    private record Contexts(SslContext http1, SslContext http2, List<X509Certificate> named) {}
 
-    /** Null until {@link #prepare}; then never replaced, so that sessions can be resumed. */
-    private volatile @Nullable Contexts contexts;
+    private final Map<TlsSettings, Contexts> contexts = new ConcurrentHashMap<>();
 
     public OriginTls(List<Path> authorities) {
         this.authorities = authorities;
     }
 
     /**
-     * Loads the authorities on the first call. Must have returned before {@link #handler} is
-     * called. Must not run on an event loop.
+     * Loads what these settings need, so that no event loop has to, and drops all others.
      *
-     * @throws SSLException when the authorities cannot be used; a later call tries again
+     * @throws SSLException when the authorities or a key cannot be used; a later call tries again
      */
-    public synchronized void prepare() throws SSLException {
-        if (contexts == null) {
-            TrustManagerFactory trusted = trust(readAll());
-            contexts =
-                    new Contexts(
-                            context(trusted, ApplicationProtocolConfig.DISABLED),
-                            context(
-                                    trusted,
-                                    new ApplicationProtocolConfig(
-                                            ApplicationProtocolConfig.Protocol.ALPN,
-                                            SelectorFailureBehavior.NO_ADVERTISE,
-                                            SelectedListenerFailureBehavior.ACCEPT,
-                                            ApplicationProtocolNames.HTTP_2,
-                                            ApplicationProtocolNames.HTTP_1_1)));
+    public void prepare(Set<TlsSettings> used) throws SSLException {
+        for (TlsSettings each : used) {
+            contexts(each);
         }
+        contexts.keySet().retainAll(used);
+    }
+
+    /** Returns the server name for a request with an authority; empty if there is no TLS. */
+    public static String serverName(OriginAddress address, TlsSettings settings, String authority) {
+        if (!address.tls() || !settings.serverName().isEmpty()) {
+            return address.tls() ? settings.serverName() : "";
+        }
+        String host = authority.isEmpty() ? "" : HostMap.normalized(authority);
+        return HostMap.isValidName(host) ? host : address.host();
+    }
+
+    /**
+     * Returns a handler for a connection. {@link #verify} must follow its handshake.
+     *
+     * @param http2 whether to offer HTTP/2 besides HTTP/1.1
+     */
+    public SslHandler handler(
+            ByteBufAllocator allocator, HostPort server, TlsSettings settings, boolean http2)
+            throws SSLException {
+        Contexts prepared = contexts(settings);
+        SslContext context = http2 ? prepared.http2 : prepared.http1;
+        SslHandler handler = context.newHandler(allocator, server.host(), server.port());
+        handler.setCloseNotifyFlushTimeout(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        if (HostMap.isValidName(server.host())) {
+            // Netty names no server without a dot or with an underscore, such as a container.
+            SSLParameters parameters = handler.engine().getSSLParameters();
+            byte[] name = server.host().getBytes(StandardCharsets.US_ASCII);
+            parameters.setServerNames(List.of(new SNIHostName(name)));
+            handler.engine().setSSLParameters(parameters);
+        }
+        return handler;
+    }
+
+    /**
+     * Checks that the certificate of a session is pinned, or for the right name. Without {@code
+     * server-name}, that is the origin's own or the one that was sent. Anyone can get a public
+     * certificate for some name, so a name that only a client has chosen does not count.
+     */
+    public void verify(SSLSession session, OriginAddress address, OriginSite site, String sentName)
+            throws SSLException, CertificateParsingException {
+        TlsSettings settings = site.tls();
+        X509Certificate leaf = (X509Certificate) session.getPeerCertificates()[0];
+        if (!settings.pinned().isEmpty()) {
+            if (settings.pinned().stream()
+                    .noneMatch(each -> each.getPublicKey().equals(leaf.getPublicKey()))) {
+                throw new SSLException("the certificate is not the pinned one");
+            }
+            return;
+        }
+        List<String> names = alternativeNames(leaf);
+        if (names.isEmpty() && contexts(settings).named.contains(leaf)) {
+            return;
+        }
+        Matcher common = COMMON_NAME.matcher(leaf.getSubjectX500Principal().getName());
+        if (names.isEmpty() && common.find()) {
+            names = List.of(common.group(1).toLowerCase(Locale.ROOT));
+        }
+        String required = settings.serverName().isEmpty() ? address.host() : settings.serverName();
+        boolean isConfigured = !settings.authorities().isEmpty() || covers(site.hosts(), sentName);
+        if (!covers(names, required) && !(isConfigured && covers(names, sentName))) {
+            throw new SSLException(
+                    "the certificate is for "
+                            + String.join(", ", names.subList(0, Math.min(3, names.size())))
+                            + ", not for "
+                            + (isConfigured ? sentName : required)
+                            + "; see origin-tls");
+        }
+    }
+
+    private static List<String> alternativeNames(X509Certificate leaf)
+            throws CertificateParsingException {
+        Collection<List<?>> all = leaf.getSubjectAlternativeNames();
+        return all == null
+                ? List.of()
+                : all.stream()
+                        .filter(name -> HOST_TAGS.contains(name.getFirst()))
+                        .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
+                        .toList();
+    }
+
+    /** Returns whether a host is among some names, where a wildcard matches one label. */
+    private static boolean covers(List<String> names, String host) {
+        return HostMap.isName(host)
+                ? names.contains(host) || names.contains(host.replaceFirst("^[^.]+\\.", "*."))
+                : names.contains(InetAddress.ofLiteral(host).getHostAddress());
+    }
+
+    private Contexts contexts(TlsSettings settings) throws SSLException {
+        Contexts known = contexts.get(settings);
+        if (known == null) {
+            List<X509Certificate> own =
+                    settings.pinned().isEmpty() ? settings.authorities() : settings.pinned();
+            List<X509Certificate> named = own.isEmpty() ? readAll() : own;
+            TrustManagerFactory trusted = trust(named, own.isEmpty());
+            known =
+                    new Contexts(
+                            context(settings, trusted, ApplicationProtocolConfig.DISABLED),
+                            context(settings, trusted, HTTP2_OR_1),
+                            named);
+            contexts.put(settings, known);
+        }
+        return known;
     }
 
     private List<X509Certificate> readAll() throws SSLException {
@@ -88,50 +208,36 @@ public final class OriginTls {
     }
 
     private static SslContext context(
-            TrustManagerFactory trusted, ApplicationProtocolConfig protocols) throws SSLException {
-        return SslContextBuilder.forClient()
-                .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
-                .protocols("TLSv1.3", "TLSv1.2")
-                .applicationProtocolConfig(protocols)
-                .trustManager(trusted)
-                .endpointIdentificationAlgorithm("HTTPS")
-                .build();
+            TlsSettings settings, TrustManagerFactory trusted, ApplicationProtocolConfig protocols)
+            throws SSLException {
+        SslContextBuilder builder =
+                SslContextBuilder.forClient()
+                        .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
+                        .protocols("TLSv1.3", "TLSv1.2")
+                        .applicationProtocolConfig(protocols)
+                        .trustManager(trusted)
+                        .endpointIdentificationAlgorithm(null);
+        if (settings.key() != null) {
+            builder.keyManager(settings.key(), settings.chain());
+        }
+        return builder.build();
     }
 
-    /**
-     * Returns a handler for a connection.
-     *
-     * @param http2 whether to offer HTTP/2 besides HTTP/1.1
-     */
-    public SslHandler handler(ByteBufAllocator allocator, OriginAddress address, boolean http2) {
-        Contexts prepared = contexts;
-        if (prepared == null) {
-            throw new IllegalStateException("prepare() must be called before TLS is used");
-        }
-        SslContext context = http2 ? prepared.http2 : prepared.http1;
-        SslHandler handler = context.newHandler(allocator, address.host(), address.port());
-        handler.setCloseNotifyFlushTimeout(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-        if (address.host().indexOf('.') < 0 && address.host().indexOf(':') < 0) {
-            // Netty names no server without a dot, such as a container, but some require it.
-            SSLParameters parameters = handler.engine().getSSLParameters();
-            parameters.setServerNames(List.of(new SNIHostName(address.host())));
-            handler.engine().setSSLParameters(parameters);
-        }
-        return handler;
-    }
-
-    private static TrustManagerFactory trust(List<X509Certificate> extra) throws SSLException {
+    private static TrustManagerFactory trust(List<X509Certificate> named, boolean withJdk)
+            throws SSLException {
         try {
-            String algorithm = TrustManagerFactory.getDefaultAlgorithm();
-            TrustManagerFactory system = TrustManagerFactory.getInstance(algorithm);
-            system.init((KeyStore) null);
-            if (extra.isEmpty()) {
-                return system;
-            }
-            List<X509Certificate> all = new ArrayList<>(extra);
-            for (TrustManager manager : system.getTrustManagers()) {
-                if (manager instanceof X509TrustManager x509) {
-                    all.addAll(List.of(x509.getAcceptedIssuers()));
+            List<X509Certificate> all = new ArrayList<>(named);
+            if (withJdk) {
+                String algorithm = TrustManagerFactory.getDefaultAlgorithm();
+                TrustManagerFactory system = TrustManagerFactory.getInstance(algorithm);
+                system.init((KeyStore) null);
+                if (named.isEmpty()) {
+                    return system;
+                }
+                for (TrustManager manager : system.getTrustManagers()) {
+                    if (manager instanceof X509TrustManager x509) {
+                        all.addAll(List.of(x509.getAcceptedIssuers()));
+                    }
                 }
             }
             return Certificates.trusting(all);

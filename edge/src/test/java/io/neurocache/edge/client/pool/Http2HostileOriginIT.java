@@ -8,6 +8,7 @@ import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
@@ -69,7 +70,8 @@ class Http2HostileOriginIT {
                 Duration.ofSeconds(5),
                 timeout,
                 "",
-                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, Http2.ON));
+                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, Http2.ON),
+                OriginSite.NONE);
     }
 
     private RecordedCall get(FakeOrigin origin) {

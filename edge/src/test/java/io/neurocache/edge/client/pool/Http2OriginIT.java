@@ -12,6 +12,9 @@ import io.neurocache.edge.client.OriginOptions.Pooling;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Http2;
+import io.neurocache.edge.config.OriginSite;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.TestServer;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -72,7 +75,8 @@ class Http2OriginIT {
                 Duration.ofSeconds(5),
                 responseTimeout,
                 "",
-                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, http2));
+                OriginRig.rules(OriginRules.Balance.LEAST_REQUESTS, http2),
+                OriginSite.NONE);
     }
 
     private String protocol(boolean tls, Http2 http2) {
@@ -86,6 +90,15 @@ class Http2OriginIT {
     void theProtocolIsNegotiatedWithTlsAndStatedWithoutIt(Http2 http2) {
         assertEquals(http2 == Http2.OFF ? "HTTP_1_1" : "HTTP_2", protocol(true, http2));
         assertEquals(http2 == Http2.ON ? "HTTP_2" : "HTTP_1_1", protocol(false, http2));
+    }
+
+    @Test
+    void eachServerNameHasItsOwnConnection() {
+        for (String host : List.of("a.example", "b.example", "a.example", "b.example")) {
+            var head = new RequestHead("GET", "https", host, "/x", Fields.EMPTY);
+            assertEquals(200, rig.send(group(true, Http2.ON), head).await().status());
+        }
+        assertTrue(rig.counters().connects.sum() >= 2);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
 import io.neurocache.edge.config.OriginRules.Balance;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class LoadBalancerTest {
         OriginRules rules =
                 new OriginRules(
                         balance, weights, 0, second, null, OriginRules.Http2.AUTO, OriginCost.NONE);
-        return new OriginGroup(List.of(addresses), second, second, "", rules);
+        return new OriginGroup(List.of(addresses), second, second, "", rules, OriginSite.NONE);
     }
 
     private OriginAddress first(OriginGroup group, String target, String client) {

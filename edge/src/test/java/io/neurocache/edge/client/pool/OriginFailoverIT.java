@@ -11,6 +11,7 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.S3Access;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.ClientOptions;
@@ -92,7 +93,7 @@ class OriginFailoverIT {
             assertEquals(Kind.CLOSED, rig.send(group, POST).await().kind());
             RequestHead put = OriginRig.request("PUT", "/");
             OriginGroup again = OriginRig.group(first.address(), second.address());
-            rig.pool().health().succeeded(first.address());
+            rig.server(again, first.address()).backoff.succeeded();
             RecordedCall sent = rig.send(again, put, 4).sendAll("body").await();
             assertEquals(Kind.CLOSED, sent.kind());
             assertEquals(0, second.connections());
@@ -215,7 +216,7 @@ class OriginFailoverIT {
 
     private static OriginGroup group(OriginRules rules, OriginAddress... addresses) {
         Duration minute = Duration.ofMinutes(1);
-        return new OriginGroup(List.of(addresses), minute, minute, "", rules);
+        return new OriginGroup(List.of(addresses), minute, minute, "", rules, OriginSite.NONE);
     }
 
     @Test

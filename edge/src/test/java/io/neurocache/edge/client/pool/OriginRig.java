@@ -16,11 +16,14 @@ import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.TlsSettings;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -44,7 +47,7 @@ final class OriginRig implements AutoCloseable {
                         1, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         try {
             pool = new OriginPool(group, epoll ? this::epollSocket : this::nioSocket, options);
-            pool.prepareTls();
+            pool.prepareTls(Set.of(TlsSettings.DEFAULT));
         } catch (SSLException failed) {
             throw new AssertionError(failed);
         }
@@ -90,7 +93,8 @@ final class OriginRig implements AutoCloseable {
                 connect,
                 response,
                 health,
-                rules(OriginRules.Balance.FIRST, OriginRules.Http2.AUTO));
+                rules(OriginRules.Balance.FIRST, OriginRules.Http2.AUTO),
+                OriginSite.NONE);
     }
 
     /** Creates such a group with the default timeouts and without health checks. */
@@ -100,6 +104,20 @@ final class OriginRig implements AutoCloseable {
                 RouteKey.CONNECT_TIMEOUT.defaultValue(),
                 RouteKey.RESPONSE_TIMEOUT.defaultValue(),
                 "");
+    }
+
+    /** Creates a group of a site, whose addresses share the requests. */
+    static OriginGroup group(OriginSite site, String health, OriginAddress... addresses) {
+        Duration minute = Duration.ofMinutes(1);
+        OriginRules rules = rules(OriginRules.Balance.LEAST_REQUESTS, OriginRules.Http2.AUTO);
+        return new OriginGroup(List.of(addresses), minute, minute, health, rules, site);
+    }
+
+    /** Returns the first server of an address. */
+    OriginServer server(OriginGroup in, OriginAddress address) {
+        Origin origin = pool.origin(in, address);
+        loop().submit(() -> origin.used(in, loop())).syncUninterruptibly();
+        return origin.servers().getFirst();
     }
 
     /** Creates a group with short timeouts. */

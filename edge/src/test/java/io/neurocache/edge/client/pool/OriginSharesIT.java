@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginRules;
+import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.time.Duration;
@@ -139,8 +140,9 @@ class OriginSharesIT {
                             minute,
                             timeout,
                             "",
-                            rules);
-            rig.pool().load(origin.address()).responded(System.nanoTime() + minute.toNanos());
+                            rules,
+                            OriginSite.NONE);
+            rig.server(group, origin.address()).responded(System.nanoTime() + minute.toNanos());
             RecordedCall report = send("visitor", "/work").with(OriginCall::waitForClient);
             var _ =
                     rig.loop()
@@ -165,7 +167,7 @@ class OriginSharesIT {
                         null,
                         OriginRules.Http2.OFF,
                         OriginCost.NONE);
-        group = new OriginGroup(group.addresses(), minute, minute, "", rules);
+        group = new OriginGroup(group.addresses(), minute, minute, "", rules, OriginSite.NONE);
         for (int i = 0; i < 9; i++) {
             send("greedy", "/upload");
         }

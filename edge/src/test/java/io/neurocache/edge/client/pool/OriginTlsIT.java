@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,11 @@ import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.OriginSite;
+import io.neurocache.edge.config.TlsSettings;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.TestCertificates;
@@ -15,6 +21,7 @@ import io.neurocache.edge.tls.ServerCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -23,6 +30,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -90,10 +98,133 @@ class OriginTlsIT {
                 };
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = FakeOrigin.startTls(server, script)) {
-            assertEquals("secret", rig.get(origin.address("localhost"), "/").text());
-            assertEquals("secret", rig.get(origin.address("127.0.0.1"), "/").text());
+            for (String host : List.of("localhost", "127.0.0.1")) {
+                assertEquals("secret", get(rig, OriginRig.group(origin.address(host)), "").text());
+            }
             assertEquals(1, names.size(), names::toString);
             assertTrue(names.toString().contains("localhost"), names::toString);
+        }
+    }
+
+    private static RecordedCall get(OriginRig rig, OriginGroup group, String host) {
+        return rig.send(group, new RequestHead("GET", "https", host, "/", Fields.EMPTY)).await();
+    }
+
+    private static OriginGroup group(FakeOrigin origin, TlsSettings tls, String... hosts) {
+        OriginSite site = new OriginSite(List.of(hosts), hosts.length == 0 ? "" : hosts[0], tls);
+        return OriginRig.group(site, "", origin.address());
+    }
+
+    /** Starts a server that responds with the server name and the subject of the client. */
+    private static FakeOrigin presenting(ServerCertificate own, X509Certificate... clients)
+            throws IOException, GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLSv1.3");
+        context.init(
+                Certificates.presenting(own.key(), own.chain()).getKeyManagers(),
+                Certificates.trusting(List.of(clients)).getTrustManagers(),
+                null);
+        return FakeOrigin.startTls(
+                context,
+                with -> {
+                    SSLSocket tls = (SSLSocket) with.socket();
+                    tls.setNeedClientAuth(clients.length > 0);
+                    while (with.next() != null) {
+                        var session = (ExtendedSSLSession) tls.getSession();
+                        String text =
+                                session.getRequestedServerNames().stream()
+                                                .map(name ->
+                                                        new String(
+                                                                name.getEncoded(),
+                                                                StandardCharsets.US_ASCII))
+                                                .collect(Collectors.joining())
+                                        + (clients.length > 0
+                                                ? " " + session.getPeerPrincipal()
+                                                : "");
+                        with.send(
+                                "HTTP/1.1 200 OK\r\nContent-Length: "
+                                        + text.length()
+                                        + "\r\n\r\n"
+                                        + text);
+                    }
+                });
+    }
+
+    private ServerCertificate certificate(String host) throws IOException {
+        return TestCertificates.in(directory).ofHost(host);
+    }
+
+    @Test
+    void theServerNameFollowsTheHostAndHasItsOwnConnections() throws Exception {
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(certificate("*.shop.example"))) {
+            OriginGroup group =
+                    group(
+                            origin,
+                            TlsSettings.DEFAULT,
+                            "a.shop.example",
+                            "*.shop.example",
+                            "b.example");
+            for (int i = 0; i < 2; i++) {
+                assertEquals("a.shop.example", get(rig, group, "A.shop.example:8443").text());
+                assertEquals("b.shop.example", get(rig, group, "b.shop.example").text());
+            }
+            for (String other : List.of("b.example", "x.y.shop.example", "a..b", "[::1]")) {
+                assertEquals(Kind.UNREACHABLE, get(rig, group, other).kind(), other);
+            }
+            assertFalse(rig.pool().isFailing(group), "a client's host does not take it out");
+        }
+    }
+
+    @Test
+    void aNameThatOnlyTheClientHasChosenDoesNotIdentifyTheOrigin() throws Exception {
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(certificate("evil.example"))) {
+            OriginGroup group = group(origin, TlsSettings.DEFAULT);
+            assertEquals(Kind.UNREACHABLE, get(rig, group, "evil.example").kind());
+            assertEquals(List.of(), origin.requests());
+        }
+    }
+
+    @Test
+    void aStatedNameIsSentAndRequired() throws Exception {
+        List<X509Certificate> ca = Certificates.read(directory.resolve("ca.pem"));
+        try (OriginRig rig = OriginRig.usual();
+                FakeOrigin origin = presenting(certificate("inner.example"))) {
+            var right = new TlsSettings("inner.example", ca, List.of(), null, List.of());
+            var wrong = new TlsSettings("other.example", ca, List.of(), null, List.of());
+            var withoutCa = new TlsSettings("inner.example", List.of(), List.of(), null, List.of());
+            assertEquals("inner.example", get(rig, group(origin, right), "a.example").text());
+            assertEquals(Kind.UNREACHABLE, get(rig, group(origin, wrong), "inner.example").kind());
+            assertEquals(Kind.UNREACHABLE, get(rig, group(origin, withoutCa), "a.example").kind());
+        }
+    }
+
+    @Test
+    void aPinAcceptsOnlyItsOwnKey() throws Exception {
+        ServerCertificate own = certificate("inner.example");
+        List<X509Certificate> issuer = Certificates.read(directory.resolve("ca.pem"));
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(own)) {
+            var pinned = new TlsSettings("", List.of(), List.of(own.leaf()), null, List.of());
+            var other = new TlsSettings("", List.of(), issuer, null, List.of());
+            assertEquals("a.example", get(rig, group(origin, pinned), "a.example").text());
+            assertEquals(Kind.UNREACHABLE, get(rig, group(origin, other), "inner.example").kind());
+        }
+    }
+
+    @Test
+    void aClientCertificateIsOnlyUsedWithItsSettings() throws Exception {
+        ServerCertificate client = certificate("edge.example");
+        X509Certificate ca = Certificates.read(directory.resolve("ca.pem")).getFirst();
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(certificate("a.example"), client.leaf(), ca)) {
+            var tls = new TlsSettings("", List.of(), List.of(), client.key(), client.chain());
+            String text = get(rig, group(origin, tls, "a.example"), "a.example").text();
+            assertTrue(text.contains("CN=edge.example"), text);
+            assertEquals(
+                    -1,
+                    get(rig, group(origin, TlsSettings.DEFAULT, "a.example"), "a.example")
+                            .status());
         }
     }
 

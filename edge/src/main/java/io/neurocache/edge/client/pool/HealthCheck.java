@@ -1,0 +1,78 @@
+package io.neurocache.edge.client.pool;
+
+import io.netty.buffer.ByteBuf;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+
+/**
+ * A request of the edge's own to one server: for the health path, or else {@code HEAD /}. No client
+ * has a part in it, so its status can take the server out.
+ */
+final class HealthCheck implements OriginListener {
+    /** Distinguishes checks from client requests in the origin's log. */
+    private static final Fields SENDER = Fields.of("User-Agent", "neurocache-health");
+
+    /** Without it, many applications only redirect to https. */
+    private static final Fields FOR_SITE =
+            SENDER.toBuilder().add("X-Forwarded-Proto", "https").build();
+
+    private final OriginServer server;
+    private final OriginGroup group;
+    private final boolean hasPath;
+    private int status;
+
+    HealthCheck(OriginServer server, OriginGroup group) {
+        this.server = server;
+        this.group = group;
+        this.hasPath = !group.healthPath().isEmpty();
+    }
+
+    /** Returns whether a status says that a server has no application to pass requests to. */
+    static boolean isUnavailable(int status) {
+        return status >= 502 && status <= 504;
+    }
+
+    RequestHead request() {
+        String host = group.site().healthHost();
+        return new RequestHead(
+                hasPath ? "GET" : "HEAD",
+                server.origin.address.tls() ? "https" : "http",
+                host,
+                hasPath ? group.healthPath() : "/",
+                host.isEmpty() ? SENDER : FOR_SITE);
+    }
+
+    @Override
+    public void head(ResponseHead head, long bodyLength) {
+        status = head.status();
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        data.release();
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        boolean isError =
+                hasPath
+                        ? status >= 400
+                        : isUnavailable(status) && server.origin.hasAlternatives(group);
+        String what = hasPath ? "its health path" : "HEAD /";
+        server.checked(isError ? what + " responds with " + status : null);
+    }
+
+    @Override
+    public void failed(OriginFailure failure) {
+        if (failure.kind() == OriginFailure.Kind.OVERLOADED) {
+            // Says nothing about the server: clients can fill its queue.
+            server.endCheck();
+        } else {
+            server.checked(hasPath ? failure.detail() : null);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.neurocache.edge.config;
+
+import java.util.List;
+
+/**
+ * The site as its origins know it.
+ *
+ * @param hosts the names and wildcards for which the configuration uses the origins
+ * @param healthHost the {@code Host} of health checks; empty for the origin's own
+ * @param tls the settings for origins with TLS
+ */
+public record OriginSite(List<String> hosts, String healthHost, TlsSettings tls) {
+    /** For requests that belong to no site. */
+    public static final OriginSite NONE = new OriginSite(List.of(), "", TlsSettings.DEFAULT);
+
+    public OriginSite {
+        hosts = List.copyOf(hosts);
+    }
+}

@@ -1,0 +1,181 @@
+package io.neurocache.edge.cache;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.neurocache.edge.config.OriginRules.Balance;
+import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.Routes;
+import io.neurocache.edge.config.Rule;
+import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What takes a server out, and what happens to idle connections. */
+class OriginHealthTest {
+    private static final int RESET = 0;
+
+    @TempDir Path folder;
+
+    /** Creates a server that responds with its name. */
+    private static FakeOrigin server(String name, ToIntFunction<Conversation.Request> statuses) {
+        return FakeOrigin.inMemory(
+                FakeOrigin.each((request, with) -> {
+                    int status = statuses.applyAsInt(request);
+                    if (status == RESET) {
+                        with.reset();
+                    } else {
+                        with.send("HTTP/1.1 " + status + " X\r\nContent-Length: 1\r\n\r\n");
+                        with.send(request.method().equals("HEAD") ? "" : name);
+                    }
+                }));
+    }
+
+    private VirtualEdge edge(FakeOrigin first, FakeOrigin second) throws IOException {
+        Rule rule =
+                Rules.of(Glob.of("**"), List.of(first.address(), second.address()))
+                        .with(RouteKey.BALANCE, Balance.FIRST)
+                        .with(RouteKey.CACHE, false);
+        return VirtualEdge.start(folder, new Routes(List.of(rule)));
+    }
+
+    private static String post(VirtualEdge rig, String path) throws IOException {
+        String body = rig.send("POST", path, "order").body();
+        rig.settle();
+        return body;
+    }
+
+    private static long count(FakeOrigin origin, String method) {
+        return origin.requests().stream().filter(each -> each.method().equals(method)).count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {502, 503, 504})
+    void aServerWithoutItsApplicationIsOutUntilItIsBack(int error) throws Exception {
+        AtomicInteger status = new AtomicInteger(error);
+        try (FakeOrigin a = server("a", _ -> status.get());
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(a, b)) {
+            assertEquals("a", post(rig, "/"), "a POST is never repeated");
+            for (int i = 0; i < 3; i++) {
+                assertEquals("b", post(rig, "/"));
+                rig.pass(Duration.ofSeconds(20));
+            }
+            assertNotNull(rig.originStats(a.address()).outage());
+            status.set(200);
+            rig.pass(Duration.ofSeconds(6));
+            assertEquals("a", post(rig, "/"));
+            assertNull(rig.originStats(a.address()).outage());
+        }
+    }
+
+    @Test
+    void aGetThatIsRejectedAtOnceGoesToTheNextServer() throws Exception {
+        try (FakeOrigin a = server("a", _ -> 503);
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(a, b)) {
+            assertEquals("b", rig.get("/").body());
+        }
+    }
+
+    @Test
+    void aGetThatHasCausedWorkIsNotRepeated() throws Exception {
+        FakeOrigin.Script slow =
+                FakeOrigin.each((_, with) -> {
+                    with.pause(Duration.ofSeconds(2));
+                    with.send("HTTP/1.1 504 X\r\nContent-Length: 0\r\n\r\n");
+                });
+        try (FakeOrigin a = FakeOrigin.inMemory(slow);
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(a, b)) {
+            assertEquals(504, rig.get("/report").statusCode());
+            assertEquals(0, count(b, "GET"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {503, RESET})
+    void aClientCannotTakeOutAServerThatWorks(int error) throws Exception {
+        try (FakeOrigin a = server("a", request -> request.target().equals("/bad") ? error : 200);
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(a, b)) {
+            for (int i = 0; i < 20; i++) {
+                assertEquals("a", post(rig, "/"));
+                post(rig, "/bad");
+            }
+            assertEquals(1, count(a, "HEAD"), "one check a second");
+        }
+    }
+
+    @Test
+    void ifAllServersFailClientsStillGetTheirResponses() throws Exception {
+        try (FakeOrigin a = server("a", _ -> 503);
+                FakeOrigin b = server("b", _ -> 503);
+                VirtualEdge rig = edge(a, b)) {
+            assertEquals("a", post(rig, "/"));
+            assertEquals("a", rig.get("/").body());
+            assertEquals(0, count(b, "GET"));
+        }
+    }
+
+    @Test
+    void anOutageIsDroppedWithItsUnusedOrigin() throws Exception {
+        try (FakeOrigin a = server("a", _ -> RESET);
+                VirtualEdge rig = VirtualEdge.start(folder, a)) {
+            assertEquals(502, rig.get("/").statusCode());
+            rig.pass(Duration.ofMinutes(4));
+            assertNotNull(rig.originStats(a.address()).outage());
+            rig.pass(Duration.ofMinutes(2));
+            assertNull(rig.originStats(a.address()).outage());
+        }
+    }
+
+    /** Creates a server that ends each connection with these bytes, as its second request comes. */
+    private static FakeOrigin closing(String last) {
+        return FakeOrigin.inMemory(with -> {
+            with.next();
+            with.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+            if (with.next() != null) {
+                with.send(last);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "HTTP/1.1 408 X\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"})
+    void aGetThatCrossesTheEndOfAnIdleConnectionIsRepeated(String last) throws Exception {
+        try (FakeOrigin origin = closing(last);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            assertEquals("ok", rig.get("/a").body());
+            rig.pass(Duration.ofSeconds(2));
+            assertEquals("ok", rig.get("/b").body());
+            assertEquals(3, count(origin, "GET"));
+        }
+    }
+
+    @Test
+    void aPostAvoidsAConnectionThatMayBeClosingAndIsNeverRepeated() throws Exception {
+        try (FakeOrigin origin = closing("");
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            assertEquals("ok", post(rig, "/"));
+            rig.pass(Duration.ofMillis(600));
+            assertEquals("ok", post(rig, "/"));
+            assertEquals(502, rig.send("POST", "/", "order").statusCode());
+            assertEquals(3, count(origin, "POST"));
+            assertEquals(2, origin.connections());
+        }
+    }
+}
