@@ -145,8 +145,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         environment);
         keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
         SyntheticResponses responses = new SyntheticResponses(clock);
-        gate = new RouteGate(responses, environment);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
+        gate = new RouteGate(responses, upstreams, environment);
 
         compressor = new Compressor(context, objects);
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);

@@ -7,14 +7,19 @@ import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.SyntheticResponses;
 import io.neurocache.edge.config.AccessRules;
 import io.neurocache.edge.config.AccessRules.RateLimit;
+import io.neurocache.edge.config.ForwardAuth;
 import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.RequestValues;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
+import io.neurocache.edge.config.SignedUrls;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeEnvironment;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.upstream.UpstreamSelector;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -27,8 +32,11 @@ import java.util.Map;
  *   <li>{@code headers} are set for every response that follows;
  *   <li>{@code allow} and {@code deny} check the client's address;
  *   <li>{@code rate-limit} counts the request;
+ *   <li>{@code signed-urls} checks the signature;
+ *   <li>{@code max-upload} checks the length of the body;
  *   <li>{@code basic-auth} checks the password;
- *   <li>{@code redirect} ends the request.
+ *   <li>{@code forward-auth} asks its service;
+ *   <li>{@code redirect} or {@code respond} ends the request.
  * </ol>
  *
  * The other rules apply where their subject is decided: the cache key and {@code request-headers}
@@ -41,10 +49,13 @@ final class RouteGate implements AutoCloseable {
     private final long startNanos;
     private final EdgeClock clock;
     private final SyntheticResponses responses;
+    private final UpstreamSelector upstreams;
     private final PasswordCheck passwordCheck;
     private final RateLimiter rateLimiter = new RateLimiter();
 
-    RouteGate(SyntheticResponses responses, EdgeEnvironment environment) {
+    RouteGate(
+            SyntheticResponses responses, UpstreamSelector upstreams, EdgeEnvironment environment) {
+        this.upstreams = upstreams;
         this.clock = environment.clock();
         this.startNanos = clock.nanoTime();
         this.passwordCheck = new PasswordCheck(environment);
@@ -55,7 +66,8 @@ final class RouteGate implements AutoCloseable {
     static boolean hasRules(Route route) {
         return route.access().isRestricted()
                 || !route.access().rateLimits().isEmpty()
-                || route.redirect() != null
+                || route.maxUploadBytes() != Long.MAX_VALUE
+                || route.origins().isEmpty()
                 || route.find(RouteKey.HEADERS) != null;
     }
 
@@ -74,19 +86,20 @@ final class RouteGate implements AutoCloseable {
             RequestValues values = exchange.visitor().values(exchange.request());
             exchange.changeResponse(status -> route.responseFields(status).expand(values));
         }
-        Redirect redirect = route.redirect();
+        Runnable serve =
+                route.origins().isEmpty()
+                        ? () -> respond(exchange, cacheRequest.target(), route)
+                        : next;
         admit(
                 exchange,
                 cacheRequest,
-                route.access(),
-                redirect == null
-                        ? next
-                        : () -> redirect(exchange, cacheRequest.target(), redirect));
+                route,
+                () -> askServices(exchange, cacheRequest, route.access().services(), serve));
     }
 
     /** Checks whether the client may use the route, and continues if it may. */
-    private void admit(
-            Exchange exchange, CacheRequest cacheRequest, AccessRules access, Runnable next) {
+    private void admit(Exchange exchange, CacheRequest cacheRequest, Route route, Runnable next) {
+        AccessRules access = route.access();
         InetAddress client = exchange.visitor().address();
         if (!access.permits(client)) {
             responses.text(exchange, 403, "This address may not use the page.");
@@ -100,8 +113,48 @@ final class RouteGate implements AutoCloseable {
                     429,
                     "Too many requests from this address.",
                     Fields.of("Retry-After", Long.toString(seconds)));
+        } else if (!isSigned(exchange, access.signatures())) {
+            responses.text(exchange, 403, "This link is not valid, or it has expired.");
+        } else if (exchange.requestBodyLength() > route.maxUploadBytes()) {
+            rejectUpload(exchange, route);
         } else {
+            if (exchange.requestBodyLength() < 0) {
+                exchange.limitBody(route.maxUploadBytes(), () -> rejectUpload(exchange, route));
+            }
             checkPassword(exchange, access.users(), client, next);
+        }
+    }
+
+    private boolean isSigned(Exchange exchange, List<SignedUrls> signatures) {
+        return signatures.isEmpty()
+                || signatures.stream()
+                        .allMatch(keys -> keys.permit(exchange.request(), clock.millis()));
+    }
+
+    private void rejectUpload(Exchange exchange, Route route) {
+        String limit = Units.formatSize(route.maxUploadBytes());
+        responses.text(exchange, 413, "The upload is larger than " + limit + ".");
+    }
+
+    /** Continues if each service approves. */
+    private void askServices(
+            Exchange exchange,
+            CacheRequest cacheRequest,
+            List<ForwardAuth> services,
+            Runnable next) {
+        if (services.isEmpty()) {
+            next.run();
+        } else if (!CacheKey.isPage(cacheRequest.key())) {
+            // Services decide by host and path, and any host leads to an object under /cache/.
+            responses.text(exchange, 403, "This object is only served by its own URL.");
+        } else {
+            List<ForwardAuth> rest = services.subList(1, services.size());
+            new AuthRequest(
+                            exchange,
+                            services.getFirst(),
+                            responses,
+                            () -> askServices(exchange, cacheRequest, rest, next))
+                    .send(upstreams);
         }
     }
 
@@ -179,6 +232,16 @@ final class RouteGate implements AutoCloseable {
                 401,
                 "This page needs a user name and a password.",
                 Fields.of("WWW-Authenticate", "Basic realm=\"site\", charset=\"UTF-8\""));
+    }
+
+    /** Responds for a route without origins. */
+    private void respond(Exchange exchange, String target, Route route) {
+        Redirect redirect = route.redirect();
+        if (redirect == null) {
+            responses.fixed(exchange, route.get(RouteKey.RESPOND));
+        } else {
+            redirect(exchange, target, redirect);
+        }
     }
 
     /**

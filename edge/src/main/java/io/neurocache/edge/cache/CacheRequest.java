@@ -67,12 +67,13 @@ public record CacheRequest(
             @Nullable PeerRequestInfo peer) {
         String authority = request.authority();
         Route route = routes.match(authority, path, request);
+        String target = route == null ? request.target() : route.unsigned(request.target());
         return new CacheRequest(
                 shared(request, route),
                 route == null
-                        ? CacheKey.ofPage(scheme, authority, request.target())
-                        : route.pageKey(scheme, authority, request.target()),
-                request.target(),
+                        ? CacheKey.ofPage(scheme, authority, target)
+                        : route.pageKey(scheme, authority, target),
+                target,
                 route,
                 fillsAtArrival,
                 peer);
@@ -83,8 +84,9 @@ public record CacheRequest(
      * field selects neither a route nor what is requested from the origin.
      */
     public static CacheRequest ofKey(
-            Routes routes, RequestHead request, String key, long fillsAtArrival) {
-        Route route = routes.match("", UrlPath.of(key), request);
+            Routes routes, RequestHead request, String name, long fillsAtArrival) {
+        Route route = routes.match("", UrlPath.of(name), request);
+        String key = route == null ? name : route.unsigned(name);
         return new CacheRequest(
                 shared(request, route),
                 route == null ? key : route.variantOf(key),

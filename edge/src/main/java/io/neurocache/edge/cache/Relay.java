@@ -108,7 +108,8 @@ final class Relay implements OriginListener {
                         .requests()
                         .forwarded(
                                 request.unshared(exchange.request()).client(exchange.visitor()),
-                                cache.sender(exchange));
+                                cache.sender(exchange),
+                                exchange.identity());
         RequestHead head =
                 exchange.upgrade().isEmpty()
                         ? plain
@@ -456,7 +457,9 @@ final class Relay implements OriginListener {
 
         @Override
         public void end(Fields trailers) {
-            origin.endBody(trailers);
+            // Some servers take trailers for header fields.
+            Route route = request.route();
+            origin.endBody(route == null ? trailers : route.requestFields().without(trailers));
         }
 
         @Override

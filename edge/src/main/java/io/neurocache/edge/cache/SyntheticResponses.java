@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.config.FixedResponse;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.http.Fields;
@@ -85,6 +86,17 @@ public final class SyntheticResponses {
         }
         ResponseHead head = new ResponseHead(status, fields.addAll(more).build());
         exchange.respond(head, Unpooled.EMPTY_BUFFER, false);
+    }
+
+    /** Sends the response that a route prescribes. */
+    public void fixed(Exchange exchange, FixedResponse response) {
+        if (response.body().isEmpty()) {
+            empty(exchange, response.status(), Fields.EMPTY);
+            return;
+        }
+        Fields.Builder fields = Fields.builder().add("Date", HttpDate.format(clock.millis()));
+        fields.add("Content-Type", "text/plain; charset=utf-8");
+        exchange.send(response.status(), fields, response.body().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Sends 412. */

@@ -17,12 +17,16 @@ import java.util.regex.Pattern;
  * @param users passwords by user name, hashed with SHA-crypt or bcrypt; a client must be in each
  *     map
  * @param rateLimits each of them counts the request
+ * @param signatures a URL must be signed for each
+ * @param services each of them must approve the request
  */
 public record AccessRules(
         List<List<AddressRange>> allow,
         List<List<AddressRange>> deny,
         List<Map<String, String>> users,
-        List<RateLimit> rateLimits) {
+        List<RateLimit> rateLimits,
+        List<SignedUrls> signatures,
+        List<ForwardAuth> services) {
     /** SHA-crypt with at most a million rounds, or bcrypt up to cost 14: about a second. */
     private static final Pattern PASSWORD_HASH =
             Pattern.compile(
@@ -89,7 +93,16 @@ public record AccessRules(
 
     /** Returns whether only some clients may use the route. */
     public boolean isRestricted() {
-        return !allow.isEmpty() || !deny.isEmpty() || !users.isEmpty();
+        return !allow.isEmpty()
+                || !deny.isEmpty()
+                || !users.isEmpty()
+                || !signatures.isEmpty()
+                || !services.isEmpty();
+    }
+
+    /** Returns the fields that the services add to requests, to name the user. */
+    public List<String> identityFields() {
+        return services.stream().flatMap(service -> service.copied().stream()).toList();
     }
 
     /** Returns whether the lists permit an address. */

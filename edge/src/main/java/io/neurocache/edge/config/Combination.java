@@ -33,10 +33,15 @@ final class Combination {
                     RouteKey.DENY,
                     RouteKey.RATE_LIMIT,
                     RouteKey.BASIC_AUTH,
+                    RouteKey.SIGNED_URLS,
+                    RouteKey.MAX_UPLOAD,
+                    RouteKey.ERROR_PAGE,
+                    RouteKey.INTERCEPT_ERRORS,
                     RouteKey.HEADERS,
                     RouteKey.NAME);
 
     private final List<Matched> matched;
+    private final List<String> identityFields;
 
     /** The rule that names the origins; null if no rule does. */
     private final @Nullable Rule ofOrigin;
@@ -44,8 +49,13 @@ final class Combination {
     /** A rule, and how surely it matches. */
     record Matched(Rule rule, Match match) {}
 
-    /** Combines rules, of which earlier ones come first. */
-    Combination(List<Matched> matched) {
+    /**
+     * Combines rules, of which earlier ones come first.
+     *
+     * @param identityFields the fields that no client may send
+     */
+    Combination(List<Matched> matched, List<String> identityFields) {
+        this.identityFields = identityFields;
         this.matched = List.copyOf(matched);
         this.ofOrigin =
                 deciders(RouteKey.ORIGIN).stream().map(Matched::rule).findFirst().orElse(null);
@@ -144,7 +154,10 @@ final class Combination {
      * never goes to another origin than its route's. Removing the client's value is a restriction.
      */
     FieldChanges requestFields() {
-        FieldChanges changes = FieldChanges.NONE;
+        FieldChanges changes = FieldChanges.removing(identityFields);
+        for (ForwardAuth service : all(RouteKey.FORWARD_AUTH)) {
+            changes = changes.and(FieldChanges.removing(service.copied()));
+        }
         for (Matched each : deciders(RouteKey.REQUEST_HEADERS).reversed()) {
             Map<String, String> values =
                     Objects.requireNonNull(each.rule.find(RouteKey.REQUEST_HEADERS));

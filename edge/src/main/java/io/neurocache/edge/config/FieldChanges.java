@@ -132,7 +132,7 @@ public record FieldChanges(List<String> names, Fields added) {
      *
      * @throws IllegalArgumentException when it may not do so
      */
-    private static String checked(String key, String value) {
+    static String checked(String key, String value) {
         String name = key.replaceFirst("^\\+", "");
         Check.argument(
                 name.matches("\\w.*") && (name.equals(key) || !value.isEmpty()),

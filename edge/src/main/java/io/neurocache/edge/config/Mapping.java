@@ -36,6 +36,13 @@ public interface Mapping {
      */
     @Nullable Mapping mapping(String key, Collection<String> known);
 
+    /**
+     * Reads the file with this name.
+     *
+     * @throws IllegalArgumentException when it cannot be used
+     */
+    ErrorPage errorPage(String name);
+
     void addAtKey(String key, String message);
 
     void addAtValue(String key, String message);

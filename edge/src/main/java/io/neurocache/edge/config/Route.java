@@ -40,6 +40,7 @@ public final class Route {
     private final List<OriginAddress> origins;
     private final @Nullable OriginGroup originGroup;
     private final AccessRules access;
+    private final long maxUploadBytes;
     private final StorePolicy storePolicy;
     private final KeyNormalizer keyNormalizer;
     private final FieldChanges requestFields;
@@ -118,7 +119,10 @@ public final class Route {
                         rules.all(RouteKey.ALLOW),
                         rules.all(RouteKey.DENY),
                         rules.all(RouteKey.BASIC_AUTH),
-                        rules.all(RouteKey.RATE_LIMIT));
+                        rules.all(RouteKey.RATE_LIMIT),
+                        rules.all(RouteKey.SIGNED_URLS),
+                        rules.all(RouteKey.FORWARD_AUTH).stream().distinct().toList());
+        maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
         storePolicy = newStorePolicy(rules.keyFields());
         keyNormalizer =
                 new KeyNormalizer(
@@ -173,7 +177,9 @@ public final class Route {
                 lifetime == null ? StorePolicy.ESTIMATED : lifetime.toSeconds(),
                 get(RouteKey.ERROR_TTL).toMillis(),
                 get(RouteKey.SET_COOKIE),
-                !get(RouteKey.CACHE)
+                // An origin that learns who the user is need not say that it responds to them
+                // alone.
+                !get(RouteKey.CACHE) || !access.identityFields().isEmpty()
                         ? Caching.OFF
                         : ttl == null ? Caching.AS_STATED : Caching.FIXED_TTL,
                 get(RouteKey.COMPRESS) ? Compression.ON : Compression.OFF,
@@ -239,9 +245,9 @@ public final class Route {
         return restrictions;
     }
 
-    /** Returns whether it has origins or a redirect. */
+    /** Returns whether it has origins, a redirect or a fixed response. */
     public boolean hasDestination() {
-        return !origins.isEmpty() || redirect() != null;
+        return !origins.isEmpty() || redirect() != null || find(RouteKey.RESPOND) != null;
     }
 
     /** Returns the pattern of its first rule. */
@@ -264,7 +270,7 @@ public final class Route {
         return series;
     }
 
-    /** Returns the origins; none if it redirects. */
+    /** Returns the origins; none if it responds by itself. */
     public List<OriginAddress> origins() {
         return origins;
     }
@@ -306,6 +312,26 @@ public final class Route {
         return access;
     }
 
+    /** Returns the maximum size of a request's body; {@link Long#MAX_VALUE} for no limit. */
+    public long maxUploadBytes() {
+        return maxUploadBytes;
+    }
+
+    /** Returns the page for an error of the edge; null if there is none. */
+    public @Nullable ErrorPage errorPage(int status) {
+        Map<String, ErrorPage> pages = get(RouteKey.ERROR_PAGE);
+        FixedResponse fixed = find(RouteKey.RESPOND);
+        boolean hasOwnBody = fixed != null && fixed.status() == status && !fixed.body().isEmpty();
+        return pages.isEmpty() || hasOwnBody
+                ? null
+                : pages.getOrDefault(Integer.toString(status), pages.get(status / 100 + "xx"));
+    }
+
+    /** Returns a path and query as the cache and the origin see it: without a signature. */
+    public String unsigned(String target) {
+        return access.signatures().isEmpty() ? target : SignedUrls.unsigned(target);
+    }
+
     /** Returns what is stored, and how long it is fresh. */
     public StorePolicy storePolicy() {
         return storePolicy;
@@ -321,7 +347,7 @@ public final class Route {
      * has no address and no password, so it passes no restriction.
      */
     public boolean mayPrefetch() {
-        return get(RouteKey.PREFETCH) && isCached() && redirect() == null && !access.isRestricted();
+        return get(RouteKey.PREFETCH) && isCached() && !origins.isEmpty() && !access.isRestricted();
     }
 
     /**

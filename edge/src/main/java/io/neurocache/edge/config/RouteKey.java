@@ -60,6 +60,11 @@ public final class RouteKey<T> {
                     (from, key, path) ->
                             from.string(key, to -> Redirect.parse(path, Template.literal(to))));
 
+    /** What clients get instead of a response of an origin. An error is a restriction. */
+    public static final RouteKey<FixedResponse> RESPOND =
+            scalar("respond", FixedResponse::parse)
+                    .restrictsIf(response -> response.status() >= 400);
+
     /** How the path changes on its way to the origin. */
     public static final RouteKey<UrlChange> REWRITE =
             new RouteKey<UrlChange>(
@@ -174,6 +179,30 @@ public final class RouteKey<T> {
     public static final RouteKey<Map<String, String>> BASIC_AUTH =
             map("basic-auth", 1000, (_, hash) -> AccessRules.passwordHash(hash))
                     .shownAs(users -> "for " + users.size())
+                    .addingUp(Match.POSSIBLE);
+
+    /** A service that must approve each request. */
+    public static final RouteKey<ForwardAuth> FORWARD_AUTH =
+            new RouteKey<ForwardAuth>("forward-auth", (from, key, _) -> ForwardAuth.read(from, key))
+                    .addingUp(Match.POSSIBLE);
+
+    /** The keys with one of which a URL must be signed. */
+    public static final RouteKey<SignedUrls> SIGNED_URLS =
+            new RouteKey<SignedUrls>(
+                            "signed-urls",
+                            (from, key, _) ->
+                                    new SignedUrls(
+                                            List.copyOf(
+                                                    from.atMost(
+                                                            key,
+                                                            8,
+                                                            from.strings(key, SignedUrls::key)))))
+                    .addingUp(Match.POSSIBLE);
+
+    /** The maximum size of a request's body, in bytes. */
+    public static final RouteKey<Long> MAX_UPLOAD =
+            scalar("max-upload", Units::parseSize)
+                    .shownAs(Units::formatSize)
                     .addingUp(Match.POSSIBLE);
 
     /** Addresses that may send PURGE and BAN requests without a token. */
@@ -313,6 +342,16 @@ public final class RouteKey<T> {
                     .shownAs(fields -> String.join(", ", fields.keySet()))
                     .addingUp(Match.POSSIBLE);
 
+    /** The pages for the edge's own errors, by status or class. */
+    public static final RouteKey<Map<String, ErrorPage>> ERROR_PAGE =
+            new RouteKey<Map<String, ErrorPage>>(
+                            "error-page", (from, key, _) -> errorPages(from, key))
+                    .byDefault(Map.of());
+
+    /** Whether they also replace the errors of the origin. */
+    public static final RouteKey<Boolean> INTERCEPT_ERRORS =
+            onOrOff("intercept-errors").byDefault(false);
+
     /** How the requests of the route appear in metrics. */
     public static final RouteKey<String> NAME = string("name", RouteKey::metricName);
 
@@ -383,10 +422,15 @@ public final class RouteKey<T> {
         return needed.apply(value);
     }
 
+    /** Returns whether it says where responses come from. */
+    public boolean isDestination() {
+        return equals(ORIGIN) || equals(REDIRECT) || equals(RESPOND);
+    }
+
     /** Returns whether this key in one rule decides what another key would in a later rule. */
     boolean hides(RouteKey<?> other) {
-        if (other.equals(ORIGIN) || other.equals(REDIRECT)) {
-            return equals(ORIGIN) || equals(REDIRECT);
+        if (other.isDestination()) {
+            return isDestination();
         }
         if (other.equals(TTL) || other.equals(DEFAULT_TTL)) {
             return equals(TTL) || equals(DEFAULT_TTL);
@@ -420,6 +464,11 @@ public final class RouteKey<T> {
     /** Marks a key whose values open or share something, except for those that restrict. */
     private RouteKey<T> opensUnless(Predicate<T> restricts) {
         needed = value -> restricts.test(value) ? Match.POSSIBLE : Match.CERTAIN;
+        return this;
+    }
+
+    private RouteKey<T> restrictsIf(Predicate<T> restricts) {
+        needed = value -> restricts.test(value) ? Match.POSSIBLE : Match.LITERAL;
         return this;
     }
 
@@ -490,6 +539,22 @@ public final class RouteKey<T> {
             }
         }
         return Collections.unmodifiableMap(entries);
+    }
+
+    private static @Nullable Map<String, ErrorPage> errorPages(Mapping from, String key) {
+        if (!from.isMapping(key)) {
+            return from.string(key, file -> Map.of("5xx", from.errorPage(file)));
+        }
+        return entries(
+                from,
+                key,
+                20,
+                (status, file) -> {
+                    Check.argument(
+                            status.matches("[45](xx|\\d\\d)"),
+                            "the key must be an error status, such as 404 or 5xx");
+                    return from.errorPage(file);
+                });
     }
 
     private static Duration inRange(String text, String min, String max) {

@@ -203,8 +203,14 @@ public final class Routes {
     public Set<TlsSettings> tlsSettings() {
         return all().stream()
                 .map(Listed::route)
-                .filter(route -> route.origins().stream().anyMatch(OriginAddress::tls))
-                .map(route -> route.get(RouteKey.ORIGIN_TLS))
+                .flatMap(route ->
+                        Stream.concat(
+                                route.origins().stream()
+                                        .filter(OriginAddress::tls)
+                                        .map(_ -> route.get(RouteKey.ORIGIN_TLS)),
+                                route.access().services().stream()
+                                        .filter(service -> service.address().tls())
+                                        .map(_ -> TlsSettings.DEFAULT)))
                 .collect(Collectors.toSet());
     }
 
@@ -275,6 +281,16 @@ public final class Routes {
      * scheme. A purge of the name must cover all of them.
      */
     public List<String> keysOf(String name) {
+        String unsigned = SignedUrls.unsigned(name);
+        return unsigned.equals(name)
+                ? keysOfExactly(name)
+                : Stream.of(name, unsigned)
+                        .flatMap(each -> keysOfExactly(each).stream())
+                        .distinct()
+                        .toList();
+    }
+
+    private List<String> keysOfExactly(String name) {
         String plain = CacheKey.withoutScheme(name);
         if (!CacheKey.isPage(plain)) {
             return List.of(plain);

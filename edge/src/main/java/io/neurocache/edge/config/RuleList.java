@@ -44,6 +44,12 @@ final class RuleList {
     /** The origins that get some paths as they are, so that the rules speak of their pages. */
     private final List<OriginAddress> directOrigins;
 
+    /**
+     * The fields that any forward-auth copies. The origin trusts them on all paths. Credentials are
+     * not among them, because it checks those itself.
+     */
+    private final List<String> identityFields;
+
     private final ToIntFunction<String> series;
     private volatile Node root = new Node(null, null);
 
@@ -74,6 +80,14 @@ final class RuleList {
         this.hosts = hosts;
         this.namesHosts = rules.stream().anyMatch(rule -> !rule.conditions().host().isEmpty());
         this.series = series;
+        this.identityFields =
+                rules.stream()
+                        .map(rule -> rule.find(RouteKey.FORWARD_AUTH))
+                        .filter(Objects::nonNull)
+                        .flatMap(service -> service.copied().stream())
+                        .filter(name -> !name.matches("(?i)Authorization|Cookie"))
+                        .distinct()
+                        .toList();
         this.directOrigins =
                 rules.stream()
                         .filter(rule -> !rule.has(RouteKey.REWRITE))
@@ -132,7 +146,12 @@ final class RuleList {
             for (Node each = node; each != null && each.last != null; each = each.parent) {
                 matched.add(each.last);
             }
-            route = new Route(new Combination(matched.reversed()), null, hosts, series);
+            route =
+                    new Route(
+                            new Combination(matched.reversed(), identityFields),
+                            null,
+                            hosts,
+                            series);
             node.route = route;
         }
         return route.hasDestination() ? route : null;
@@ -235,6 +254,6 @@ final class RuleList {
                         .filter(other -> other.covers(rule))
                         .map(other -> new Matched(other, Match.CERTAIN))
                         .toList();
-        return new Route(new Combination(matched), rule, hosts, series);
+        return new Route(new Combination(matched, identityFields), rule, hosts, series);
     }
 }

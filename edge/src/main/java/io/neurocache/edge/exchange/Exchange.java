@@ -78,6 +78,27 @@ public interface Exchange {
      */
     void receiveBody(BodyReceiver receiver);
 
+    /**
+     * Limits the request body; called before {@link #receiveBody}. If it turns out to be longer,
+     * the receiver fails, and never sees its end. Does nothing by default.
+     *
+     * @param reject sends the response in that case, unless one has started, which is aborted
+     */
+    default void limitBody(long maxBytes, Runnable reject) {}
+
+    /**
+     * Records what a service that has approved the request adds to it.
+     *
+     * @param identity fields for the origin
+     * @param cookies fields for the response, whichever part creates it
+     */
+    default void authorize(Fields identity, Fields cookies) {}
+
+    /** Returns the fields for the origin that {@link #authorize} has recorded. */
+    default Fields identity() {
+        return Fields.EMPTY;
+    }
+
     /** Pauses the delivery of the request body until {@link #resumeBody}. */
     void pauseBody();
 

@@ -215,6 +215,12 @@ public final class Fields {
             return remove(name).add(name, value);
         }
 
+        /** Replaces the lines that have the names of other lines by those. */
+        public Builder setAll(Fields others) {
+            others.forEach((name, _) -> remove(name));
+            return addAll(others);
+        }
+
         /** Removes all lines but keeps the allocated space. */
         public Builder clear() {
             Arrays.fill(lines, 0, 2 * count, null);

@@ -1,12 +1,15 @@
 package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
+import io.neurocache.edge.config.ErrorPage;
 import io.neurocache.edge.config.FieldChanges;
 import io.neurocache.edge.config.Listener;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.exchange.Exchange;
 import io.neurocache.edge.exchange.MissReason;
 import io.neurocache.edge.exchange.Outcome;
@@ -96,6 +99,12 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     private long lifetimeMillis;
     private long staleMillis;
     private Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
+    private Fields identity = Fields.EMPTY;
+    private Fields cookies = Fields.EMPTY;
+
+    /** Whether an error page was sent instead of what the handler is still sending. */
+    private boolean isReplaced;
+
     private @Nullable Listener listener;
     private long heldBytes;
     private boolean isDisposed;
@@ -201,6 +210,30 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
     }
 
     @Override
+    public final void limitBody(long maxBytes, Runnable reject) {
+        body.limit(
+                maxBytes,
+                () -> {
+                    if (headSent()) {
+                        abort();
+                    } else {
+                        reject.run();
+                    }
+                });
+    }
+
+    @Override
+    public final void authorize(Fields forOrigin, Fields forClient) {
+        identity = identity.toBuilder().setAll(forOrigin).build();
+        cookies = cookies.toBuilder().addAll(forClient).build();
+    }
+
+    @Override
+    public final Fields identity() {
+        return identity;
+    }
+
+    @Override
     public final void pauseBody() {
         checkLoop();
         body.pause();
@@ -232,6 +265,35 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
 
     @Override
     public final void respond(ResponseHead head, ByteBuf storedFields, boolean bodyFollows) {
+        ErrorPage page = head.status() < 400 || headSent() ? null : errorPage(head.status());
+        if (page == null) {
+            respondChanged(head, storedFields, bodyFollows);
+        } else {
+            isReplaced = true;
+            body.reject("the response was replaced", () -> sendPage(page, head, storedFields));
+        }
+    }
+
+    private @Nullable ErrorPage errorPage(int error) {
+        return route == null
+                        || source == Outcome.TO_PEER
+                        || (source != Outcome.LOCAL && !route.get(RouteKey.INTERCEPT_ERRORS))
+                ? null
+                : route.errorPage(error);
+    }
+
+    private void sendPage(ErrorPage page, ResponseHead error, ByteBuf storedFields) {
+        byte[] html = page.body(visitor.requestId());
+        respondChanged(
+                error.withFields(
+                        ErrorPage.fields(error.fields(), visitor.requestId(), html.length)),
+                FieldBlockReader.without(storedFields, ErrorPage.REPLACED),
+                !isBodyless(error.status()));
+        writeBody(Unpooled.wrappedBuffer(html));
+        finish(Fields.EMPTY);
+    }
+
+    private void respondChanged(ResponseHead head, ByteBuf storedFields, boolean bodyFollows) {
         FieldChanges changes = fieldChanges == null ? null : fieldChanges.apply(head.status());
         if (changes == null) {
             respondUnchanged(head, storedFields, bodyFollows);
@@ -272,7 +334,11 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
             body = RequestBodyReader.ofTunnel(this, serverContext.counters);
         }
         sendHead(
-                head, storedFields, tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
+                cookies.count() == 0
+                        ? head
+                        : head.withFields(head.fields().toBuilder().addAll(cookies).build()),
+                storedFields,
+                tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
         if (!bodyFollows && phase == Phase.STREAMING) {
             end(true);
         }
@@ -356,7 +422,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         checkLoop();
         listener = newListener;
         if (phase == Phase.ENDED) {
-            newListener.closed(complete);
+            newListener.closed(complete && !isReplaced);
         }
     }
 
@@ -554,7 +620,7 @@ abstract class BaseExchange implements Exchange, RequestRecord, RequestBodyReade
         serverContext.options.responses().responseEnded(this);
         body.drop();
         if (listener != null) {
-            listener.closed(wasComplete);
+            listener.closed(wasComplete && !isReplaced);
         }
         responseEnded(wasComplete);
     }

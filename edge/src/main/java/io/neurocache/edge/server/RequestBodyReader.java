@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * WAITING   -- receive --> RECEIVING    the handler takes the body
  * WAITING   -- drop -----> DROPPING     the response is complete, and the handler did not take the body
+ * RECEIVING -- reject ---> DROPPING     the body is too long, or its response has been replaced
  * RECEIVING -- end ------> ENDED
  * DROPPING  -- end ------> ENDED
  * any       -- fail -----> ENDED        malformed, too slow, or the client disconnected
@@ -68,6 +69,8 @@ final class RequestBodyReader {
     private boolean inputEnded;
     private long receivedBytes;
     private long droppedBytes;
+    private long allowedBytes = Long.MAX_VALUE;
+    private Runnable whenTooLong = () -> {};
 
     /**
      * Creates the reader of a body that is still to arrive, at no less than a minimum rate, if any.
@@ -171,6 +174,27 @@ final class RequestBodyReader {
         }
     }
 
+    /**
+     * Passes on up to a number of bytes. If there are more, runs an action and rejects the body.
+     */
+    void limit(long maxBytes, Runnable action) {
+        allowedBytes = maxBytes;
+        whenTooLong = action;
+    }
+
+    /**
+     * Takes the body from its receiver, if it has one, ends the response, and fails the receiver.
+     */
+    void reject(String reason, Runnable respond) {
+        boolean hadReceiver = state == State.RECEIVING;
+        state = hadReceiver ? State.DROPPING : state;
+        respond.run();
+        if (hadReceiver) {
+            receiver().failed(reason);
+            deliver();
+        }
+    }
+
     void data(ByteBuf data) {
         int bytes = data.readableBytes();
         receivedBytes += bytes;
@@ -258,7 +282,14 @@ final class RequestBodyReader {
 
     private void deliverPending() {
         while (!paused && state == State.RECEIVING && !pending.isEmpty()) {
-            receiver().data(dequeue());
+            ByteBuf data = dequeue();
+            allowedBytes -= data.readableBytes();
+            if (allowedBytes >= 0) {
+                receiver().data(data);
+            } else {
+                data.release();
+                reject("the body is too long", whenTooLong);
+            }
         }
         while (state == State.DROPPING && !pending.isEmpty()) {
             ByteBuf dropped = dequeue();

@@ -139,8 +139,12 @@ public final class UpstreamRequestBuilder {
                         fields.build());
     }
 
-    /** Builds a request that bypasses the cache, including preconditions and ranges. */
-    public RequestHead forwarded(ClientRequest client, Sender sender) {
+    /**
+     * Builds a request that bypasses the cache, including preconditions and ranges.
+     *
+     * @param identity the fields that forward-auth has copied
+     */
+    public RequestHead forwarded(ClientRequest client, Sender sender, Fields identity) {
         RequestHead request = client.head();
         Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client), sender);
         String required = fields.combined("If-Match");
@@ -159,7 +163,10 @@ public final class UpstreamRequestBuilder {
                         isSigned ? hostAsSent(request) : request.authority(),
                         client.target(),
                         request.fields());
-        return toOrigin(client, client.visitor().values(sent), fields);
+        RequestHead head = toOrigin(client, client.visitor().values(sent), fields);
+        return identity.count() == 0
+                ? head
+                : head.withFields(head.fields().toBuilder().setAll(identity).build());
     }
 
     /** With a dot at its end, the origin could take the host for that of another site. */

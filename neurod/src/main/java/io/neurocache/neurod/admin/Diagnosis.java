@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
+import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.OriginResponse;
@@ -104,6 +105,20 @@ record Diagnosis(
         if (route != null && route.redirect() != null) {
             return redirected(route.redirect());
         }
+        if (route != null && route.origins().isEmpty()) {
+            return byRoute(
+                    "respond",
+                    "Fixed response",
+                    "The route responds with "
+                            + route.get(RouteKey.RESPOND)
+                            + ", so the origin is not asked.");
+        }
+        if (route != null && !route.access().identityFields().isEmpty()) {
+            return byRoute(
+                    "forward-auth",
+                    "For one user",
+                    "forward-auth names the user to the origin, so no response is shared.");
+        }
         if (route != null && !route.isCached()) {
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
         }
@@ -114,16 +129,17 @@ record Diagnosis(
     }
 
     private static Diagnosis redirected(Redirect redirect) {
-        return new Diagnosis(
-                Verdict.NOT_CACHED,
+        return byRoute(
                 "redirect",
-                Decider.ROUTE,
-                "",
                 "Redirected",
                 "The route redirects to "
                         + UrlText.of(redirect.change().to())
-                        + ", so the origin is not asked.",
-                Change.NOTHING);
+                        + ", so the origin is not asked.");
+    }
+
+    private static Diagnosis byRoute(String code, String title, String text) {
+        return new Diagnosis(
+                Verdict.NOT_CACHED, code, Decider.ROUTE, "", title, text, Change.NOTHING);
     }
 
     // ---- A response is stored.

@@ -292,9 +292,12 @@ final class NotStored {
                 Decider.ROUTE,
                 "",
                 "No admitted request yet",
-                (access.users().isEmpty()
-                                ? "The route only admits some addresses; others get 403."
-                                : "The route needs a password; visitors without it get 401.")
+                (!access.signatures().isEmpty() || !access.services().isEmpty()
+                                ? "The route needs a signed URL, or the approval of forward-auth."
+                                : access.users().isEmpty()
+                                        ? "The route only admits some addresses; others get 403."
+                                        : "The route needs a password; visitors without it get"
+                                                + " 401.")
                         + " No visitor that it admits has requested the page through this node.",
                 Change.of(
                         "To admit a visitor, compare the address in the access log with allow and"

@@ -154,10 +154,16 @@ final class RuleReader {
         if (mapping.has("ttl") && mapping.isText("cache", "off")) {
             mapping.addAtKey("ttl", "ttl has no effect beside cache: off; remove one");
         }
-        if (rule.has(RouteKey.ORIGIN) && rule.has(RouteKey.REDIRECT)) {
+        List<RouteKey<?>> destinations =
+                RouteKey.all().stream().filter(RouteKey::isDestination).filter(rule::has).toList();
+        if (destinations.size() > 1) {
+            String first = destinations.getFirst().name();
             mapping.addAtKey(
-                    "origin",
-                    "origin has no effect beside redirect; give it to the routes that are served");
+                    first,
+                    first
+                            + " has no effect beside "
+                            + destinations.getLast().name()
+                            + "; give it to the routes that are served");
         }
         RateLimit limit = rule.find(RouteKey.RATE_LIMIT);
         if (limit != null) {
@@ -201,8 +207,17 @@ final class RuleReader {
         }
         List<Rule> covering = all.stream().filter(other -> other.covers(rule)).toList();
         if (covering.stream()
-                .noneMatch(other -> other.has(RouteKey.ORIGIN) || other.has(RouteKey.REDIRECT))) {
+                .noneMatch(other -> other.keys().stream().anyMatch(RouteKey::isDestination))) {
             return route + " needs an origin, because no route for all its requests has one";
+        }
+        Rule smaller = smallerUploadLimit(rule, covering);
+        if (smaller != null
+                && covering.stream().noneMatch(other -> other.lifts(RouteKey.MAX_UPLOAD))) {
+            return "max-upload of "
+                    + route
+                    + " is never reached, because line "
+                    + smaller.source().line()
+                    + " has a smaller one; add lift: max-upload";
         }
         Rule decider =
                 covering.stream()
@@ -221,6 +236,15 @@ final class RuleReader {
                         + decider.source().line()
                         + " turns the cache off; add cache: on"
                 : null;
+    }
+
+    private static @Nullable Rule smallerUploadLimit(Rule rule, List<Rule> covering) {
+        long own = Objects.requireNonNullElse(rule.find(RouteKey.MAX_UPLOAD), 0L);
+        return covering.stream()
+                .filter(other ->
+                        Objects.requireNonNullElse(other.find(RouteKey.MAX_UPLOAD), own) < own)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Parses the pattern of a path. Rejects regular expressions, which would match nothing. */

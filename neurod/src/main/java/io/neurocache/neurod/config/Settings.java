@@ -177,6 +177,9 @@ public record Settings(
         if (raftSecurity.tls() instanceof TlsFiles(Path certificate, Path key, Path authority)) {
             Collections.addAll(files, certificate, key, authority);
         }
+        sites.routes().all().stream()
+                .flatMap(listed -> listed.route().get(RouteKey.ERROR_PAGE).values().stream())
+                .forEach(page -> files.add(Path.of(page.file())));
         Stream.of(originsFile, raftSecurity.secret()).filter(Objects::nonNull).forEach(files::add);
         return files;
     }

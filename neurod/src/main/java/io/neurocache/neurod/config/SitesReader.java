@@ -88,7 +88,7 @@ final class SitesReader {
 
     private void readSite(YamlMapping mapping) {
         mapping.require("hosts");
-        if (!mapping.has("redirect")) {
+        if (!mapping.has("redirect") && !mapping.has("respond")) {
             mapping.require("origin");
         }
         List<String> hosts = mapping.strings("hosts", SitesReader::host);

@@ -1,7 +1,14 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
+import io.neurocache.edge.config.ErrorPage;
 import io.neurocache.edge.config.Mapping;
+import io.neurocache.edge.config.Units;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +34,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class YamlMapping implements Mapping {
     /** Keys whose values may be secrets. Errors end up in logs and events, so they omit those. */
     private static final Set<String> SECRET =
-            Set.of("basic-auth", "request-headers", "header", "cookie", "query");
+            Set.of("basic-auth", "signed-urls", "request-headers", "header", "cookie", "query");
 
     private final Path file;
     private final String subject;
@@ -249,6 +256,23 @@ final class YamlMapping implements Mapping {
     /** Parses a path, which is relative to the file of this mapping. */
     Path path(String text) {
         return OriginsFile.path(file, text);
+    }
+
+    /** Only reads HTML files, or a file for all nodes could publish their token and secret. */
+    @Override
+    public ErrorPage errorPage(String name) {
+        Path page = path(name);
+        Check.argument(page.toString().matches(".*\\.html?"), "must be a file named *.html");
+        Check.argument(Files.isRegularFile(page), "there is no file " + page);
+        try (InputStream in = Files.newInputStream(page)) {
+            byte[] html = in.readNBytes(ErrorPage.MAX_BYTES + 1);
+            Check.argument(
+                    html.length <= ErrorPage.MAX_BYTES,
+                    "must have at most " + Units.formatSize(ErrorPage.MAX_BYTES));
+            return new ErrorPage(page.toString(), new String(html, StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read " + page, e);
+        }
     }
 
     private boolean isString(String key, Node node) {

@@ -173,6 +173,8 @@ class ExplainTest {
                             "Vary",
                             "200\r\nVary: Accept-Encoding, User-Agent\r\n" + FRESH,
                             "Vary: Accept-Encoding"),
+                    Case.of("respond", "", "200", ""),
+                    Case.of("forward-auth", "", "200", ""),
                     Case.of("redirect", "", "200", ""));
 
     private static void answer(Conversation.Request request, Conversation with) throws IOException {
@@ -203,6 +205,8 @@ class ExplainTest {
                   - { pattern: "off/**", origin: ADDRESS, cache: off }
                   - { pattern: "ttl/**", origin: ADDRESS, default-ttl: 10m }
                   - { pattern: "old/**", redirect: "https://example.com/new" }
+                  - { pattern: respond, respond: 204 }
+                  - { pattern: forward-auth, forward-auth: { url: ADDRESS, copy-headers: X-User } }
                   - { pattern: "**", origin: ADDRESS }
                 """
                         .replace("ADDRESS", "\"" + origin.address() + "\""));
@@ -352,7 +356,7 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
                 String file = folder.resolve("origins.yaml").toString();
-                for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 5).entrySet()) {
+                for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 7).entrySet()) {
                     String json = explain(rig, origins, each.getKey());
                     String line = "\"file\":\"" + file + "\",\"line\":" + each.getValue();
                     assertTrue(json.contains(line), json);

@@ -42,6 +42,11 @@ public final class Sha256 {
         return Arrays.equals(digest.digest(), Arrays.copyOfRange(bytes, end, bytes.length));
     }
 
+    /** Returns the HMAC-SHA256 of some bytes with a key, which must not be empty. */
+    public static byte[] hmac(byte[] key, byte[] bytes) {
+        return newMac(key).doFinal(bytes);
+    }
+
     /** Returns an HMAC-SHA256 with a key, which must not be empty. */
     public static Mac newMac(byte[] key) {
         try {

@@ -1,0 +1,147 @@
+package io.neurocache.edge;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.neurocache.base.Budget;
+import io.neurocache.edge.cache.SyntheticResponses;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.config.ForwardAuth;
+import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HopByHop;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.upstream.ClientRequest;
+import io.neurocache.edge.upstream.UpstreamSelector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the service of {@code forward-auth} about one request. Only a complete response with a
+ * status of 2xx lets it pass. The client gets one with 3xx or 4xx, and otherwise an error.
+ *
+ * <p>Confined to the event loop of the exchange.
+ */
+final class AuthRequest implements OriginListener {
+    /** Enough for a page to sign in. It is passed on without back-pressure. */
+    private static final int MAX_BODY_BYTES = 256 << 10;
+
+    private final Exchange exchange;
+    private final ForwardAuth service;
+    private final SyntheticResponses responses;
+    private final Runnable next;
+    private @Nullable OriginCall call;
+    private @Nullable Fields approval;
+    private boolean isDenied;
+    private long bodyBytes;
+
+    /**
+     * Creates a request.
+     *
+     * @param next serves the client if it may pass
+     */
+    AuthRequest(
+            Exchange exchange, ForwardAuth service, SyntheticResponses responses, Runnable next) {
+        this.exchange = exchange;
+        this.service = service;
+        this.responses = responses;
+        this.next = next;
+    }
+
+    void send(UpstreamSelector upstreams) {
+        RequestHead request = exchange.request();
+        String key = CacheKey.ofPage(exchange.visitor().scheme(), request.authority(), "/");
+        // As for a shared response: without the client's claims, its conditions and its body.
+        ClientRequest client = new ClientRequest(request, key, "/", null, exchange.visitor());
+        Fields.Builder fields = upstreams.requests().shared(client, null).fields().toBuilder();
+        fields.set("X-Forwarded-Method", request.method()).set("X-Forwarded-Uri", request.target());
+        copy(request.fields(), "Proxy-Authorization", fields);
+        RequestHead head =
+                new RequestHead("GET", request.scheme(), "", service.target(), fields.build());
+        // No other request may use a connection that this one has authenticated.
+        Object login = Caller.authenticatesConnection(request) ? this : null;
+        Caller caller = new Caller(Budget.clientOf(exchange.visitor().address()), login);
+        call =
+                upstreams
+                        .origins()
+                        .send(exchange.eventLoop(), service.group(), head, 0, caller, this);
+        exchange.setListener(_ -> cancel());
+    }
+
+    private static Fields.Builder copy(Fields from, String name, Fields.Builder to) {
+        from.all(name).forEach(value -> to.add(name, value));
+        return to;
+    }
+
+    @Override
+    public void head(ResponseHead head, long bodyLength) {
+        if (head.status() / 100 == 2) {
+            approval = head.fields();
+        } else if (head.status() / 100 == 3 || head.status() / 100 == 4) {
+            isDenied = true;
+            Fields.Builder fields = HopByHop.endToEnd(head.fields()).toBuilder();
+            fields.remove(PeerRequestInfo.NAME).set("Cache-Control", "no-store");
+            exchange.describe(Outcome.LOCAL, service.address().hostAndPort());
+            exchange.respond(
+                    head.withFields(fields.build()),
+                    Unpooled.EMPTY_BUFFER,
+                    bodyLength != 0 && !exchange.request().method().equals("HEAD"));
+        } else {
+            fail(502);
+        }
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        bodyBytes += data.readableBytes();
+        if (isDenied) {
+            exchange.writeBody(data);
+        } else {
+            data.release();
+        }
+        if (bodyBytes > MAX_BODY_BYTES) {
+            fail(502);
+        }
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        Fields fields = approval;
+        call = null;
+        if (fields == null) {
+            exchange.finish(Fields.EMPTY);
+            return;
+        }
+        Fields.Builder identity = Fields.builder();
+        service.copied().forEach(name -> copy(fields, name, identity));
+        exchange.authorize(identity.build(), copy(fields, "Set-Cookie", Fields.builder()).build());
+        next.run();
+    }
+
+    @Override
+    public void failed(OriginFailure failure) {
+        fail(failure.kind().status());
+    }
+
+    /** Ends the exchange, and with it the call. */
+    private void fail(int status) {
+        if (isDenied) {
+            exchange.abort();
+        } else {
+            exchange.describe(Outcome.LOCAL, service.address().hostAndPort());
+            responses.text(exchange, status, "The service that checks access has failed.");
+        }
+    }
+
+    private void cancel() {
+        approval = null;
+        if (call != null) {
+            call.cancel();
+        }
+    }
+}
