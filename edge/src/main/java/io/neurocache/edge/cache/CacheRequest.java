@@ -209,7 +209,7 @@ public record CacheRequest(
 
     /** Returns what may be stored and for how long it is fresh. */
     StorePolicy storePolicy() {
-        return route == null ? StorePolicy.DEFAULT : route.storePolicy();
+        return route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
     }
 
     /**

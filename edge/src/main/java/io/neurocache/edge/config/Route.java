@@ -3,6 +3,7 @@ package io.neurocache.edge.config;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.glob.Glob;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.KeyFields;
 import io.neurocache.edge.rules.StorePolicy;
@@ -123,7 +124,7 @@ public final class Route {
                         rules.all(RouteKey.SIGNED_URLS),
                         rules.all(RouteKey.FORWARD_AUTH).stream().distinct().toList());
         maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
-        storePolicy = newStorePolicy(rules.keyFields());
+        storePolicy = newStorePolicy(rules.keyFields(), StorePolicy.ESTIMATED);
         keyNormalizer =
                 new KeyNormalizer(
                         get(RouteKey.IGNORE_QUERY),
@@ -166,7 +167,7 @@ public final class Route {
                 get(RouteKey.ORIGIN_TLS));
     }
 
-    private StorePolicy newStorePolicy(KeyFields keyFields) {
+    private StorePolicy newStorePolicy(KeyFields keyFields, long defaultTtlSeconds) {
         Duration ttl = find(RouteKey.TTL);
         Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
         Map<Integer, Long> byStatus = new HashMap<>();
@@ -174,7 +175,7 @@ public final class Route {
                 .forEach((status, each) ->
                         byStatus.put(Integer.valueOf(status.replace("xx", "")), each.toSeconds()));
         return new StorePolicy(
-                lifetime == null ? StorePolicy.ESTIMATED : lifetime.toSeconds(),
+                lifetime == null ? defaultTtlSeconds : lifetime.toSeconds(),
                 get(RouteKey.ERROR_TTL).toMillis(),
                 get(RouteKey.SET_COOKIE),
                 // An origin that learns who the user is need not say that it responds to them
@@ -335,6 +336,12 @@ public final class Route {
     /** Returns what is stored, and how long it is fresh. */
     public StorePolicy storePolicy() {
         return storePolicy;
+    }
+
+    /** Returns the policy for a key. A link with a secret may expire, so it gets no estimate. */
+    public StorePolicy storePolicy(String key) {
+        boolean hasSecret = isCached() && !UrlText.of(key).equals(key);
+        return hasSecret ? newStorePolicy(storePolicy.keyFields(), 0) : storePolicy;
     }
 
     /** Returns whether responses may be stored and served from the cache. */

@@ -13,8 +13,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The response to one client reaches only those for whom the origin would have sent it, too. */
 class SharingTest {
@@ -45,6 +48,24 @@ class SharingTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals("private", rig.get("/file", "X-Acme-Pass", "secret").body());
             assertEquals(401, rig.get("/file").statusCode());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/file?X-Amz-Expires=60&X-Amz-Signature=5f, 403",
+        "/file?token=a, 403",
+        "/file?md5=9b1d3f7a0c5e2b4d6f8a&expires=1, 403",
+        "/file?v=9b1d3f7a0c5e2b4d6f8a&width=300, 200"
+    })
+    void anEstimatedLifetimeDoesNotOutlastASignedLink(String link, int later) throws Exception {
+        AtomicReference<String> status = new AtomicReference<>("200 OK");
+        Conversation.Answer answer = (_, with) -> with.send(response(status.get(), OLD, "a"));
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            assertEquals(200, rig.get(link).statusCode());
+            status.set("403 Forbidden");
+            assertEquals(later, rig.get(link).statusCode());
         }
     }
 
