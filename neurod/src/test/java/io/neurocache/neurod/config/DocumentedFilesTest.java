@@ -52,6 +52,7 @@ class DocumentedFilesTest {
                         directory.resolve("example-" + example.number() + ".yaml"),
                         example.lines());
         if (example.isOfOrigins()) {
+            Files.writeString(directory.resolve("500.html"), "An example names this file.");
             OriginsFile.read(file);
         } else {
             NodesFileTest.read(file);
