@@ -54,6 +54,7 @@
     <pytorch-jni.version>2.7.1-0.35.1</pytorch-jni.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <spring-security.version>7.2.0</spring-security.version>
+    <dnsjava.version>3.6.3</dnsjava.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
@@ -293,6 +294,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.shredzone.acme4j</groupId>

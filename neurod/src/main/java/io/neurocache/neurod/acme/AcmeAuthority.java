@@ -15,6 +15,8 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -29,6 +31,7 @@ import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 import org.shredzone.acme4j.challenge.TokenChallenge;
@@ -36,16 +39,23 @@ import org.shredzone.acme4j.connector.Connection;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.shredzone.acme4j.toolbox.JSONBuilder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A connection to a certificate authority. All methods block, each wait for at most a minute. For
- * one thread at a time.
+ * A connection to a certificate authority. All methods block, each wait with a deadline. For one
+ * thread at a time.
  */
 final class AcmeAuthority implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AcmeAuthority.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+    private static final Duration DNS_TIMEOUT = Duration.ofMinutes(2);
+    private static final String NO_ACCOUNT = "urn:ietf:params:acme:error:accountDoesNotExist";
 
     private final Acme acme;
     private final KeyPair account;
@@ -102,21 +112,15 @@ final class AcmeAuthority implements AutoCloseable {
     /**
      * Orders a certificate for a host.
      *
-     * @param scheme HTTP for the challenge HTTP-01, HTTPS for TLS-ALPN-01
+     * @param attempt counted from 0; selects the challenge
      * @param replaced the certificate that it renews; null if it is the first
      * @throws AcmeException when the authority refuses, with its reason
-     * @throws IOException when the cluster does not confirm the response to the challenge
+     * @throws IOException when the cluster or the DNS does not take the response to the challenge
      */
     ServerCertificate order(
-            String host, Scheme scheme, @Nullable X509Certificate replaced, Publisher publisher)
+            String host, int attempt, @Nullable X509Certificate replaced, Publisher publisher)
             throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
-        // Returns the existing account, if the key has one.
-        Login login =
-                new AccountBuilder()
-                        .addEmail(acme.email())
-                        .agreeToTermsOfService()
-                        .useKeyPair(account)
-                        .createLogin(session);
+        Login login = login();
         OrderBuilder builder = login.newOrder().domain(host);
         if (replaced != null && session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
             AcmeCertificates.renewalId(replaced).ifPresent(builder::replaces);
@@ -124,7 +128,7 @@ final class AcmeAuthority implements AutoCloseable {
         Order order = builder.create();
         for (Authorization authorization : order.getAuthorizations()) {
             if (authorization.getStatus() != Status.VALID) {
-                authorize(authorization, scheme, publisher);
+                authorize(authorization, challengeType(acme, host, attempt), publisher);
             }
         }
         check(order.waitUntilReady(MAX_WAIT), order.getError());
@@ -141,6 +145,43 @@ final class AcmeAuthority implements AutoCloseable {
         return issued;
     }
 
+    /** Returns the account of the key, and creates it if there is none. */
+    private Login login() throws AcmeException {
+        AccountBuilder builder =
+                new AccountBuilder()
+                        .addEmail(acme.email())
+                        .agreeToTermsOfService()
+                        .useKeyPair(account);
+        Acme.Binding binding = acme.binding();
+        if (binding == null) {
+            return builder.createLogin(session);
+        }
+        try {
+            // Some authorities accept a binding only once.
+            return new AccountBuilder().onlyExisting().useKeyPair(account).createLogin(session);
+        } catch (AcmeServerException e) {
+            if (!e.getType().toString().equals(NO_ACCOUNT)) {
+                throw e;
+            }
+            // By default a long key selects HS512, which several authorities reject.
+            return builder.withKeyIdentifier(binding.keyId(), binding.hmac())
+                    .withMacAlgorithm("HS256")
+                    .createLogin(session);
+        }
+    }
+
+    /** A failure may be due to a closed port or a foreign zone, so the challenges take turns. */
+    static String challengeType(Acme acme, String host, int attempt) {
+        List<String> types = new ArrayList<>();
+        if (acme.dns() != null) {
+            types.add(Dns01Challenge.TYPE);
+        }
+        for (Scheme scheme : host.startsWith("*") ? List.<Scheme>of() : acme.schemes()) {
+            types.add(scheme == Scheme.HTTP ? Http01Challenge.TYPE : TlsAlpn01Challenge.TYPE);
+        }
+        return types.get(attempt % types.size());
+    }
+
     /** Does what {@code Order.execute} does, which cannot be compiled without BouncyCastle. */
     private void finalizeOrder(Login login, Order order, byte[] request) throws AcmeException {
         try (Connection connection = session.connect()) {
@@ -149,18 +190,43 @@ final class AcmeAuthority implements AutoCloseable {
         }
     }
 
-    private static void authorize(Authorization authorization, Scheme scheme, Publisher publisher)
+    private void authorize(Authorization authorization, String type, Publisher publisher)
             throws AcmeException, IOException, InterruptedException {
-        String type = scheme == Scheme.HTTP ? Http01Challenge.TYPE : TlsAlpn01Challenge.TYPE;
+
         TokenChallenge challenge =
                 authorization
                         .<TokenChallenge>findChallenge(type)
                         .orElseThrow(
                                 () -> new AcmeException("the authority does not offer " + type));
-        publisher.publish(challenge.getAuthorization());
+        Acme.Dns dns = acme.dns();
+        if (dns == null || !(challenge instanceof Dns01Challenge byDns)) {
+            publisher.publish(challenge.getAuthorization());
+            trigger(authorization, challenge);
+            return;
+        }
+        // The identifier of a wildcard's authorization is the domain above it.
+        String name = "_acme-challenge." + authorization.getIdentifier().getDomain() + ".";
+        DnsRecord record = new DnsRecord(dns, name, byDns.getDigest(), DNS_TIMEOUT);
+        try {
+            record.change(DnsRecord.Action.PRESENT);
+            Thread.sleep(acme.dnsDelay());
+            trigger(authorization, challenge);
+        } finally {
+            try {
+                record.change(DnsRecord.Action.CLEANUP);
+            } catch (IOException e) {
+                LOG.warn("cannot remove the TXT record {}: {}", name, e.getMessage());
+            }
+        }
+    }
+
+    private static void trigger(Authorization authorization, Challenge challenge)
+            throws AcmeException, InterruptedException {
         challenge.trigger();
         Status status = authorization.waitForCompletion(MAX_WAIT);
-        check(status, authorization.findChallenge(type).flatMap(Challenge::getError));
+        check(
+                status,
+                authorization.findChallenge(challenge.getType()).flatMap(Challenge::getError));
     }
 
     private static void check(Status status, Optional<Problem> problem) throws AcmeException {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.server.ClusterAccess;
-import io.neurocache.edge.config.Listener.Scheme;
 import io.neurocache.edge.tls.AcmeCertificates;
 import io.neurocache.edge.tls.ChallengeSource;
 import io.neurocache.edge.tls.PemFiles;
@@ -27,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -220,13 +218,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     private void order(Acme acme, String host, RenewalPlan retry, boolean isRenewal)
             throws IOException, GeneralSecurityException, InterruptedException {
-        // A failure may be due to a closed port, so the next attempt uses the other one.
-        List<Scheme> schemes = acme.schemes();
-        Scheme scheme = schemes.get((retry.failures() - 1) % schemes.size());
+
         // Named once only: an authority refuses to replace a certificate again.
         X509Certificate replaced = isRenewal && retry.failures() == 1 ? current(host).leaf() : null;
         try {
-            ServerCertificate certificate = order(acme, host, scheme, replaced);
+            ServerCertificate certificate = order(acme, host, retry.failures() - 1, replaced);
             store.write(CERTIFICATE + host, PemFiles.encode(certificate));
             RenewalPlan next = RenewalPlan.of(certificate.leaf(), acme.directory().toString());
             store.write(PLAN + host, next.text());
@@ -247,7 +243,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     /** Runs an order in a thread of its own, which can be abandoned. */
     private ServerCertificate order(
-            Acme acme, String host, Scheme scheme, @Nullable X509Certificate replaced)
+            Acme acme, String host, int attempt, @Nullable X509Certificate replaced)
             throws IOException,
                     GeneralSecurityException,
                     InterruptedException,
@@ -257,10 +253,10 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             FutureTask<ServerCertificate> task =
                     new FutureTask<>(() ->
                             authority.order(
-                                    host, scheme, replaced, answer -> publish(host, answer)));
+                                    host, attempt, replaced, answer -> publish(host, answer)));
             Thread.ofVirtual().name("acme-order").start(task);
             try {
-                return task.get(MAX_ORDER_TIME.toSeconds(), TimeUnit.SECONDS);
+                return task.get(MAX_ORDER_TIME.plus(acme.dnsDelay()).toSeconds(), TimeUnit.SECONDS);
             } finally {
                 task.cancel(true);
             }
@@ -292,6 +288,9 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     /** Returns the authority's own message, or what prevented them. */
     private static String reason(Throwable failure) {
+        if (failure.getClass() == IOException.class) {
+            return String.valueOf(failure.getMessage());
+        }
         if (!(failure instanceof AcmeException)) {
             return failure.toString();
         }

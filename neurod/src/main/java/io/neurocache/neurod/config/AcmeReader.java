@@ -1,11 +1,16 @@
 package io.neurocache.neurod.config;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.address.HostMap;
+import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.config.Listener;
+import io.neurocache.edge.config.Units;
 import io.neurocache.edge.tls.CertificateSource;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,7 +19,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads {@code acme:} in origins.yaml: an e-mail address, or a mapping. */
 final class AcmeReader {
     private static final String KEY = "acme";
-    private static final List<String> KEYS = List.of("email", "directory", "ca");
+    private static final List<String> KEYS =
+            List.of("email", "directory", "ca", "eab", "dns-hook", "rfc2136", "dns-delay");
+    private static final Duration DEFAULT_DELAY = Duration.ofSeconds(30);
+    private static final Duration MAX_DELAY = Duration.ofMinutes(30);
+
+    /** The only programs that a file from the API may name. It takes a shell to put one there. */
+    private static final Path HOOKS = Path.of("/etc/neurocache/hooks");
 
     private AcmeReader() {}
 
@@ -27,15 +38,20 @@ final class AcmeReader {
         String email;
         URI directory = null;
         Path authorities = null;
+        Acme.Binding binding = null;
+        Duration delay = null;
         YamlMapping mapping = root.isMapping(KEY) ? root.mapping(KEY, KEYS) : null;
         if (mapping != null) {
             mapping.require("email");
             email = mapping.string("email", AcmeReader::email);
             directory = mapping.string("directory", AcmeReader::directory);
             authorities = mapping.string("ca", text -> existing(root.path(text)));
+            binding = binding(mapping);
+            delay = mapping.scalar("dns-delay", AcmeReader::delay);
         } else {
             email = root.string(KEY, AcmeReader::email);
         }
+        Acme.Dns dns = mapping == null ? null : dns(mapping);
         if (listeners.isEmpty()) {
             root.addAtKey(
                     KEY, "acme needs sites with a listener, on which the authority checks them");
@@ -49,10 +65,100 @@ final class AcmeReader {
                 sites.sites().hosts().stream()
                         .filter(host -> certificates.findNamed(host) == null)
                         .filter(host -> Acme.canIssue(chosen, host))
+                        .filter(host -> dns != null || !host.startsWith("*"))
                         .collect(Collectors.toSet());
         List<Listener.Scheme> schemes =
                 listeners.stream().map(Listener::scheme).distinct().sorted().toList();
-        return new Acme(email, chosen, authorities, hosts, schemes);
+        return new Acme(
+                email,
+                chosen,
+                authorities,
+                hosts,
+                schemes,
+                dns,
+                delay == null ? DEFAULT_DELAY : delay,
+                binding);
+    }
+
+    private static Acme.@Nullable Binding binding(YamlMapping acme) {
+        YamlMapping mapping = acme.mapping("eab", List.of("key-id", "hmac"));
+        if (mapping == null) {
+            return null;
+        }
+        mapping.require("key-id");
+        mapping.require("hmac");
+        String keyId = mapping.scalar("key-id", text -> text);
+        String hmac =
+                mapping.scalar("hmac", text -> Base64.getUrlEncoder().encodeToString(secret(text)));
+        return keyId == null || hmac == null ? null : new Acme.Binding(keyId, hmac);
+    }
+
+    private static Acme.@Nullable Dns dns(YamlMapping acme) {
+        if (acme.has("dns-hook") && acme.has("rfc2136")) {
+            acme.addAtKey("rfc2136", "rfc2136 has no effect beside dns-hook; remove one");
+        } else if (acme.has("dns-delay") && !acme.has("dns-hook") && !acme.has("rfc2136")) {
+            acme.addAtKey("dns-delay", "dns-delay requires dns-hook or rfc2136");
+        }
+        YamlMapping mapping =
+                acme.mapping(
+                        "rfc2136", List.of("server", "key-name", "algorithm", "secret", "alias"));
+        if (mapping == null) {
+            return acme.string("dns-hook", text -> hook(acme, acme.path(text)));
+        }
+        List.of("server", "key-name", "secret").forEach(mapping::require);
+        HostPort server =
+                mapping.string(
+                        "server",
+                        text -> HostPort.parse(text.matches(".*:\\d+") ? text : text + ":53"));
+        String keyName = mapping.string("key-name", AcmeReader::domain);
+        String algorithm = mapping.string("algorithm", AcmeReader::algorithm);
+        String secret =
+                mapping.scalar("secret", text -> Base64.getEncoder().encodeToString(secret(text)));
+        String alias = mapping.string("alias", AcmeReader::domain);
+        return server == null || keyName == null || secret == null
+                ? null
+                : new Acme.Rfc2136(
+                        server,
+                        keyName,
+                        algorithm == null ? "hmac-sha256" : algorithm,
+                        secret,
+                        alias == null ? "" : alias);
+    }
+
+    private static Acme.Hook hook(YamlMapping acme, Path command) {
+        Check.argument(
+                !acme.file().equals(OriginsFile.SHARED) || HOOKS.equals(command.getParent()),
+                "a file for all nodes may only name a program in " + HOOKS);
+        Check.argument(
+                Files.isRegularFile(command) && Files.isExecutable(command),
+                "must be an executable file, without arguments");
+        return new Acme.Hook(command);
+    }
+
+    /** Decodes both alphabets of Base64. */
+    private static byte[] secret(String text) {
+        Check.argument(text.matches("[\\w+/-]{2,}={0,2}"), "must be a key in Base64");
+        return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
+    }
+
+    private static String domain(String text) {
+        Check.argument(
+                text.length() < 254 && text.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*\\.?"),
+                "must be a domain name");
+        return text;
+    }
+
+    private static String algorithm(String text) {
+        Check.argument(
+                text.matches("hmac-sha(1|224|256|384|512)"),
+                "must be hmac-sha1, hmac-sha224, hmac-sha256, hmac-sha384 or hmac-sha512");
+        return text;
+    }
+
+    private static Duration delay(String text) {
+        Duration delay = Units.parseDuration(text);
+        Check.argument(delay.compareTo(MAX_DELAY) <= 0, "must be between 0s and 30m");
+        return delay;
     }
 
     private static String email(String text) {

@@ -103,7 +103,11 @@ public record Origins(
         boolean isOwn = used.leaf().getIssuerX500Principal().getName().contains("NeuroCache");
         String source = OriginsText.certificate(this, host);
         if (acme != null && acme.hosts().contains(host) && isOwn) {
-            return "waiting for one " + source + ", which checks DNS and port 80 or 443";
+            return "waiting for one "
+                    + source
+                    + (acme.dns() == null
+                            ? ", which checks DNS and port 80 or 443"
+                            : ", which checks a TXT record");
         }
         return source + (isOwn ? ", which browsers do not trust" : ", until " + used.expiresAt());
     }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.config;
 
 import io.neurocache.base.Check;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,10 +29,21 @@ record Variables(Map<String, String> environment, String prefix) {
      * @throws IllegalArgumentException if one is malformed, forbidden or not set
      */
     String expand(String text) {
-        return REFERENCE.matcher(text).replaceAll(found -> Matcher.quoteReplacement(value(found)));
+        return expand(text, UnaryOperator.identity());
     }
 
-    private String value(MatchResult reference) {
+    /** The same for a text in which {@code $name} is a value of the request, and $$ is $. */
+    String expandTemplate(String text) {
+        return expand(text, value -> value.replace("$", "$$"));
+    }
+
+    private String expand(String text, UnaryOperator<String> escape) {
+        return REFERENCE
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(value(found, escape)));
+    }
+
+    private String value(MatchResult reference, UnaryOperator<String> escape) {
         if (reference.group().startsWith("$$")) {
             return reference.group().replace("$${", "${");
         }
@@ -49,6 +61,6 @@ record Variables(Map<String, String> environment, String prefix) {
         Check.argument(
                 !value.isEmpty() || fallback != null,
                 "the environment variable " + name + " is empty or not set");
-        return value.isEmpty() ? fallback : value;
+        return value.isEmpty() ? fallback : escape.apply(value);
     }
 }

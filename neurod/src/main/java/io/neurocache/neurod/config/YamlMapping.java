@@ -34,7 +34,27 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class YamlMapping implements Mapping {
     /** Keys whose values may be secrets. Errors end up in logs and events, so they omit those. */
     private static final Set<String> SECRET =
-            Set.of("basic-auth", "signed-urls", "request-headers", "header", "cookie", "query");
+            Set.of(
+                    "eab",
+                    "hmac",
+                    "rfc2136",
+                    "secret",
+                    "basic-auth", "signed-urls",
+                    "request-headers",
+                    "header",
+                    "cookie",
+                    "query");
+
+    /** Keys in whose values a dollar sign is special. One from the environment is not. */
+    private static final Set<String> TEMPLATES =
+            Set.of(
+                    "headers",
+                    "request-headers",
+                    "redirect",
+                    "rewrite",
+                    "health",
+                    "respond",
+                    "forward-auth");
 
     private final Path file;
     private final String subject;
@@ -43,6 +63,8 @@ final class YamlMapping implements Mapping {
     private final Node mapping;
     private final Map<String, Node> values = new LinkedHashMap<>();
     private final Map<String, Node> keys = new LinkedHashMap<>();
+
+    private boolean isInTemplate;
 
     private YamlMapping(Path file, ConfigErrors configErrors, Node mapping, String subject) {
         this.subject = subject;
@@ -91,8 +113,9 @@ final class YamlMapping implements Mapping {
             return;
         }
         if (!known.isEmpty() && !known.contains(key)) {
-            String suggestion = Suggestion.of(key, known);
-            addAt(keyNode, "unknown key " + ConfigErrors.quoted(key) + suggestion);
+            // Without a space after its colon, "name:secret" is a key.
+            String name = SECRET.contains(subject) ? key.split(":", 2)[0] : key;
+            addAt(keyNode, "unknown key " + ConfigErrors.quoted(name) + Suggestion.of(key, known));
         } else if (values.containsKey(key)) {
             int firstLine = keys.getOrDefault(key, keyNode).getStartMark().getLine() + 1;
             String source = ", first set in line " + firstLine;
@@ -124,7 +147,11 @@ final class YamlMapping implements Mapping {
 
     @Override
     public @Nullable YamlMapping mapping(String key, Collection<String> known) {
-        return of(file, configErrors, values.get(key), key, known);
+        YamlMapping nested = of(file, configErrors, values.get(key), key, known);
+        if (nested != null) {
+            nested.isInTemplate = isInTemplate || TEMPLATES.contains(key);
+        }
+        return nested;
     }
 
     /**
@@ -289,7 +316,9 @@ final class YamlMapping implements Mapping {
         String text = ((ScalarNode) node).getValue();
         Variables variables = file.equals(OriginsFile.SHARED) ? Variables.SHARED : Variables.ALL;
         try {
-            return parser.apply(variables.expand(text));
+            boolean isTemplate = isInTemplate || TEMPLATES.contains(key);
+            return parser.apply(
+                    isTemplate ? variables.expandTemplate(text) : variables.expand(text));
         } catch (IllegalArgumentException e) {
             boolean isSecret = SECRET.contains(key) || SECRET.contains(subject);
             String value = isSecret ? "" : " " + ConfigErrors.quoted(text);

@@ -45,7 +45,10 @@ final class CertificateManagerTest {
                     URI.create("http://127.0.0.1:1/dir"),
                     null,
                     Set.of(HOST),
-                    List.of(Scheme.HTTP, Scheme.HTTPS));
+                    List.of(Scheme.HTTP, Scheme.HTTPS),
+                    null,
+                    Duration.ZERO,
+                    null);
 
     @TempDir Path directory;
 

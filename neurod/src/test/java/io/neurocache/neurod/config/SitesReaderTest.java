@@ -397,11 +397,50 @@ final class SitesReaderTest {
                 "acme: { email: a@b, directory: lets-encrypt } | must be the URL of an ACME"
                         + " directory",
                 "acme: { email: a@b, ca: missing.pem } | no such file",
+                "acme: { email: a@b, dns-hook: '/bin/sh -c id' } | must be an executable file",
+                "acme: { email: a@b, dns-delay: 1s } | requires dns-hook or rfc2136",
+                "acme: { email: a@b, dns-hook: /bin/sh, dns-delay: 1h } | between 0s and 30m",
+                "acme: { email: a@b, dns-hook: /bin/sh, rfc2136: {} } | remove one",
+                "acme: { email: a@b, rfc2136: { server: a, key-name: a..b, secret: YQ } } | a"
+                    + " domain name",
+                "acme: { email: a@b, rfc2136: { server: a, key-name: k, secret: hunter2! } } |"
+                    + " Base64",
+                "acme: { email: a@b, eab: { key-id: k, hmac: hunter2! } } | Base64",
+                "acme: { email: a@b, eab: { key-id: k, hmac:hunter2 } } | unknown key",
+                "acme: { email: a@b, eab: hunter2 } | must be a mapping",
             })
     void explainsErrorsInAcme(String acme, String error) throws Exception {
         List<String> errors = errors("sites: { a.example: 'http://b' }\n" + acme);
 
         assertTrue(errors.getFirst().contains(error), errors::toString);
+        assertFalse(errors.toString().contains("hunter2"), errors::toString);
+    }
+
+    @Test
+    void withDnsWildcardsGetCertificatesButTheDefaultSiteDoesNot() throws Exception {
+        String text =
+                """
+                sites: [{ hosts: ["*.example.com", "*"], origin: "http://c" }]
+                acme: { email: a@b, rfc2136: { server: ns1, key-name: k, secret: hunter22 } }
+                """;
+        Acme acme = Objects.requireNonNull(OriginsFile.read(write(text)).acme());
+
+        assertEquals(Set.of("*.example.com"), acme.hosts());
+        assertEquals(
+                new Acme.Rfc2136(new HostPort("ns1", 53), "k", "hmac-sha256", "hunter22", ""),
+                acme.dns());
+        assertFalse(acme.toString().contains("hunter22"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/bin/sh", "/etc/neurocache/hooks/../../../bin/sh", "/etc/neurocache/hooks"})
+    void aFileForAllNodesCannotChooseAProgram(String hook) {
+        ConfigErrors errors = new ConfigErrors();
+        String text = "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: %s }";
+        OriginsFile.parse(OriginsFile.SHARED, text.formatted(hook), errors);
+
+        String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
+        assertTrue(error.endsWith("only name a program in /etc/neurocache/hooks"), error);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.config.Template;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,14 @@ final class VariablesTest {
     @ValueSource(strings = {"${B}", "${EMPTY}", "${A", "${}", "${A:b}", "${B:-${A}}"})
     void rejectsWhatIsMissingOrMalformed(String text) {
         assertThrows(IllegalArgumentException.class, () -> VARIABLES.expand(text));
+    }
+
+    @Test
+    void aDollarSignFromTheEnvironmentIsNoValueOfTheRequest() {
+        Variables variables = new Variables(Map.of("KEY", "a$host$$"), "");
+
+        assertEquals(
+                "a$host$$ $ ${A}", Template.literal(variables.expandTemplate("${KEY} $$ $${A}")));
     }
 
     @Test

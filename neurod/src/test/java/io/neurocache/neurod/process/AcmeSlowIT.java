@@ -163,6 +163,58 @@ class AcmeSlowIT {
     }
 
     @Test
+    void aWildcardGetsItsCertificateByDnsFromAnAuthorityThatBindsAccounts() throws Exception {
+        String hmac = "c2VjcmV0LXNlY3JldC1zZWNyZXQtc2VjcmV0LXNlY3JldA";
+        try (Pebble pebble = new Pebble(folder.resolve("pebble"), 1, 1, hmac)) {
+            Path calls = folder.resolve("calls");
+            Path hook =
+                    Files.writeString(
+                            folder.resolve("hook"),
+                            """
+                            #!/bin/sh
+                            echo "$1 $2" >> '%s'
+                            [ "$1" = cleanup ] || curl -fsS --noproxy '*' -d '{"host":"'"$2"'","value":"'"$3"'"}' %s
+                            """
+                                    .formatted(calls, pebble.setTxt()));
+            Files.setPosixFilePermissions(hook, PosixFilePermissions.fromString("rwx------"));
+            Path file =
+                    Files.writeString(
+                            folder.resolve("origins.yaml"),
+                            """
+                            sites: { "*.example.com": "%1$s", example.com: "%1$s" }
+                            listen: [{ https: "127.0.0.1:0" }]
+                            acme:
+                              email: ops@example.com
+                              directory: %2$s
+                              ca: %3$s
+                              eab: { key-id: k1, hmac: %4$s }
+                              dns-hook: hook
+                              dns-delay: 0s
+                            """
+                                    .formatted(
+                                            origin.address(),
+                                            pebble.directory(),
+                                            pebble.authority(),
+                                            hmac));
+            try (NeurodProcess node =
+                    NeurodProcess.start(folder.resolve("data"), "--origins", file.toString())) {
+                SSLContext trusting = pebble.trustingIssued();
+                node.await(
+                        () -> node.log().split("got a certificate", -1).length == 3,
+                        "both certificates");
+                node.await(() -> isServed(node, trusting), "the wildcard is in use");
+
+                assertEquals(
+                        List.of(
+                                "present _acme-challenge.example.com.",
+                                "cleanup _acme-challenge.example.com."),
+                        Files.readAllLines(calls).subList(0, 2));
+                assertFalse(node.log().contains(hmac), node::log);
+            }
+        }
+    }
+
+    @Test
     void port443IsEnough() throws Exception {
         String listen = "{ https: \"127.0.0.1:0\" }";
         String file = writeOrigins(listen, "").toString();

@@ -30,6 +30,7 @@ final class Pebble implements AutoCloseable {
     private final Path folder;
     private final int port;
     private final int managementPort;
+    private final int dnsManagementPort;
     private final List<Process> processes = new ArrayList<>();
 
     /** Skips the test if the program is not installed. Continuous integration installs it. */
@@ -47,10 +48,16 @@ final class Pebble implements AutoCloseable {
      * @param httpsPort where hosts are checked instead of port 443
      */
     Pebble(Path folder, int httpPort, int httpsPort) throws IOException {
+        this(folder, httpPort, httpsPort, "");
+    }
+
+    /** Also requires an external account binding with the key k1, unless that is empty. */
+    Pebble(Path folder, int httpPort, int httpsPort, String hmac) throws IOException {
         this.folder = folder;
         TestCertificates.in(folder).ofEdge();
         port = freePort();
         managementPort = freePort();
+        dnsManagementPort = freePort();
         String dns = "127.0.0.1:" + freePort();
         Files.writeString(
                 folder.resolve("pebble.json"),
@@ -58,6 +65,7 @@ final class Pebble implements AutoCloseable {
                 {"pebble": {
                   "listenAddress": "127.0.0.1:%d", "managementListenAddress": "127.0.0.1:%d",
                   "certificate": "%s", "privateKey": "%s",
+                  "externalAccountBindingRequired": %b, "externalAccountMACKeys": { %s },
                   "httpPort": %d, "tlsPort": %d }}
                 """
                         .formatted(
@@ -65,6 +73,8 @@ final class Pebble implements AutoCloseable {
                                 managementPort,
                                 folder.resolve("cert.pem"),
                                 folder.resolve("key.pem"),
+                                !hmac.isEmpty(),
+                                hmac.isEmpty() ? "" : "\"k1\": \"" + hmac + "\"",
                                 httpPort,
                                 httpsPort));
         start(
@@ -80,10 +90,11 @@ final class Pebble implements AutoCloseable {
                 "-tlsalpn01",
                 "",
                 "-management",
-                "127.0.0.1:" + freePort());
+                "127.0.0.1:" + dnsManagementPort);
         start("pebble", "-config", folder.resolve("pebble.json").toString(), "-dnsserver", dns);
         awaitPort(port);
         awaitPort(managementPort);
+        awaitPort(dnsManagementPort);
     }
 
     private static int freePort() throws IOException {
@@ -119,6 +130,11 @@ final class Pebble implements AutoCloseable {
     /** Returns what the ACME server has logged. */
     String log() throws IOException {
         return Files.readString(folder.resolve("pebble.log"));
+    }
+
+    /** Returns the URL to which a POST sets a TXT record. */
+    URI setTxt() {
+        return URI.create("http://127.0.0.1:" + dnsManagementPort + "/set-txt");
     }
 
     /** Returns the URL of the directory. */
