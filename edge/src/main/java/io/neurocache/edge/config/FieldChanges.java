@@ -178,7 +178,7 @@ public record FieldChanges(List<String> names, Fields added) {
     }
 
     /** Returns whether a response varies by a field that has the client's address, for example. */
-    public boolean isForOneClient(Fields response) {
+    boolean isForOneClient(Fields response) {
         return variables(name -> Tokens.has(response, "Vary", name))
                 .anyMatch(RequestValues::isOfClient);
     }

@@ -4,6 +4,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.KeyFields;
 import io.neurocache.edge.rules.StorePolicy;
@@ -363,6 +364,11 @@ public final class Route {
      */
     public FieldChanges requestFields() {
         return requestFields;
+    }
+
+    /** Returns whether a field selects a response that the edge sets for each client. */
+    public boolean isForOneClient(Fields response) {
+        return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
     }
 
     /** Returns which cookies the cache and the origin see of a shared request; null for all. */

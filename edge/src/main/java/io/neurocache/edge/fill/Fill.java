@@ -465,7 +465,7 @@ final class Fill implements OriginListener {
             }
         } else if (stale != null && stale.canReplace(head.status())) {
             close(() -> delivery.serveStale(head.status()));
-        } else if (route != null && route.requestFields().isForOneClient(head.fields())) {
+        } else if (route != null && route.isForOneClient(head.fields())) {
             relay(head, bodyLength, Storability.Reason.VARY);
         } else {
             switch (Storability.decide(

@@ -7,6 +7,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The fields and cookies that the operator has made part of the cache key. They are added to Vary,
@@ -43,12 +44,23 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
     }
 
     /** Returns the fields of a response with these in Vary. */
-    Fields addToVary(Fields response) {
+    public Fields addToVary(Fields response) {
         Fields fields = cookies.isEmpty() ? response : CompressionRules.withVary(response, COOKIE);
         for (String name : names) {
             fields = CompressionRules.withVary(fields, name);
         }
         return fields;
+    }
+
+    /** Returns whether a response changes one of the cookies, and so is of another variant. */
+    boolean areChanged(Fields request, Fields response) {
+        if (cookies.isEmpty()) {
+            return false;
+        }
+        List<String> sent = pairs(request);
+        return response.all("Set-Cookie").stream()
+                .map(line -> Tokens.trim(line.split(";", 2)[0]))
+                .anyMatch(pair -> selects(pair) && !sent.contains(pair));
     }
 
     /**
@@ -61,14 +73,21 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         }
         Fields.Builder rest = request.toBuilder().remove(COOKIE);
         names.forEach(rest::remove);
-        for (String line : request.all(COOKIE)) {
-            for (String pair : line.split(";", -1)) {
-                String name = Tokens.trim(pair.split("=", 2)[0]);
-                if (cookies.stream().noneMatch(cookie -> cookie.matches(name))) {
-                    rest.add(COOKIE, Tokens.trim(pair));
-                }
-            }
-        }
+        pairs(request).stream()
+                .filter(pair -> !selects(pair))
+                .forEach(pair -> rest.add(COOKIE, pair));
         return rest.build();
+    }
+
+    private static List<String> pairs(Fields request) {
+        return request.all(COOKIE).stream()
+                .flatMap(line -> Stream.of(line.split(";", -1)))
+                .map(Tokens::trim)
+                .toList();
+    }
+
+    private boolean selects(String pair) {
+        String name = Tokens.trim(pair.split("=", 2)[0]);
+        return cookies.stream().anyMatch(cookie -> cookie.matches(name));
     }
 }

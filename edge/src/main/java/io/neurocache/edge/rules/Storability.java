@@ -178,7 +178,8 @@ public final class Storability {
                         && freshness.source() != Freshness.Source.HEURISTIC
                         && freshness.source() != Freshness.Source.OVERRIDDEN
                         && isEverFresh(freshness);
-        if (toStore.contains("Set-Cookie") && !mayStoreCookie) {
+        if ((toStore.contains("Set-Cookie") && !mayStoreCookie)
+                || policy.keyFields().areChanged(request.fields(), response.fields())) {
             return new DoNotStore(Reason.SET_COOKIE);
         }
         if (Stream.concat(directives.noCacheFields().stream(), directives.privateFields().stream())

@@ -90,6 +90,30 @@ class KeysAndOverridesTest {
     }
 
     @Test
+    void aResponseThatChangesACookieOfTheKeyIsNotStored() throws Exception {
+        fields = "Set-Cookie: lang=de; Path=/";
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, site(KEYS + ", ttl: 1h, set-cookie: strip"))) {
+            get(rig, "Cookie: lang=de");
+            get(rig, "Cookie: lang=de");
+            assertEquals(1, origin.requests().size());
+            get(rig, "Cookie: lang=en");
+            assertTrue(
+                    rig.ask("GET", "a", "/p", "Cookie: lang=en").contains("Set-Cookie: lang=de"));
+        }
+    }
+
+    @Test
+    void aFieldOfTheKeyThatTheEdgeSetsForEachClientIsNotShared() throws Exception {
+        String keys = KEYS + ", ttl: 1h, request-headers: { X-Device: $remote_addr }";
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
+            get(rig);
+            get(rig);
+            assertEquals(2, origin.requests().size());
+        }
+    }
+
+    @Test
     void aCookieThatOnlyPassesIsStillACredential() throws Exception {
         String keys = KEYS + ", pass-cookies: cart, default-ttl: 1h";
         try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {

@@ -402,9 +402,9 @@ final class SitesReaderTest {
                 "acme: { email: a@b, dns-hook: /bin/sh, dns-delay: 1h } | between 0s and 30m",
                 "acme: { email: a@b, dns-hook: /bin/sh, rfc2136: {} } | remove one",
                 "acme: { email: a@b, rfc2136: { server: a, key-name: a..b, secret: YQ } } | a"
-                    + " domain name",
+                        + " domain name",
                 "acme: { email: a@b, rfc2136: { server: a, key-name: k, secret: hunter2! } } |"
-                    + " Base64",
+                        + " Base64",
                 "acme: { email: a@b, eab: { key-id: k, hmac: hunter2! } } | Base64",
                 "acme: { email: a@b, eab: { key-id: k, hmac:hunter2 } } | unknown key",
                 "acme: { email: a@b, eab: hunter2 } | must be a mapping",
@@ -436,8 +436,8 @@ final class SitesReaderTest {
     @CsvSource({"/bin/sh", "/etc/neurocache/hooks/../../../bin/sh", "/etc/neurocache/hooks"})
     void aFileForAllNodesCannotChooseAProgram(String hook) {
         ConfigErrors errors = new ConfigErrors();
-        String text = "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: %s }";
-        OriginsFile.parse(OriginsFile.SHARED, text.formatted(hook), errors);
+        String text = "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: " + hook + " }";
+        OriginsFile.parse(OriginsFile.SHARED, text, errors);
 
         String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
         assertTrue(error.endsWith("only name a program in /etc/neurocache/hooks"), error);
