@@ -562,7 +562,10 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
 
     @Override
     public Fields unkeyedFields() {
-        return request.storePolicy().keyFields().removeFrom(head().fields());
+        Route route = request.route();
+        return route == null
+                ? head().fields()
+                : route.storePolicy().keyFields().removeFrom(head().fields());
     }
 
     @Override

@@ -436,7 +436,8 @@ final class SitesReaderTest {
     @CsvSource({"/bin/sh", "/etc/neurocache/hooks/../../../bin/sh", "/etc/neurocache/hooks"})
     void aFileForAllNodesCannotChooseAProgram(String hook) {
         ConfigErrors errors = new ConfigErrors();
-        String text = "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: " + hook + " }";
+        String text =
+                "sites: { a.example: 'http://b' }\nacme: { email: a@b, dns-hook: " + hook + " }";
         OriginsFile.parse(OriginsFile.SHARED, text, errors);
 
         String error = assertThrows(ConfigException.class, errors::throwIfAny).errors().getFirst();
