@@ -1,5 +1,6 @@
 package io.neurocache.edge.client;
 
+import java.io.FileNotFoundException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +28,7 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         }
         String message = cause.getMessage();
         if (message == null) {
-            return "unknown error";
+            return cause instanceof FileNotFoundException ? "no such file" : "unknown error";
         }
         Matcher call = SYSTEM_CALL.matcher(message);
         return call.lookingAt() ? message.substring(call.end()).toLowerCase(Locale.ROOT) : message;

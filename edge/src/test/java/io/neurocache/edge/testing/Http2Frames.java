@@ -69,6 +69,10 @@ public final class Http2Frames implements AutoCloseable {
     public static Http2Frames accept(Socket client) throws IOException {
         Http2Frames server = new Http2Frames(client);
         byte[] preface = server.input.readNBytes(PREFACE.length());
+        if (preface.length == 0) {
+            // A pool drops a connection that it is opening once another one can take the request.
+            throw new EOFException("the client has left before its preface");
+        }
         if (!new String(preface, StandardCharsets.ISO_8859_1).equals(PREFACE)) {
             throw new AssertionError("the client does not speak HTTP/2");
         }

@@ -14,6 +14,7 @@ import io.neurocache.neurod.admin.Diagnosis.Decider;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.admin.Diagnosis.Verdict;
 import io.neurocache.neurod.config.TrackingParameters;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a response is not stored. */
@@ -249,21 +250,28 @@ final class NotStored {
                                         + " whether it sends everything:"
                                 : "Check from this node's host that the server runs and listens:",
                         (isTruncated ? "curl -o /dev/null " : "curl -i ")
-                                + quoted(
-                                        scheme(error, report.route())
-                                                + error.upstream()
-                                                + report.request().target()),
+                                + curlArguments(error, report.route(), report.request().target()),
                         Target.SHELL));
     }
 
-    /** Returns the scheme in the address of the origin that failed. */
-    private static String scheme(OriginError error, @Nullable Route route) {
-        boolean isSecure =
-                route != null
-                        && route.origins().stream()
+    /** Returns how curl reaches a target at the origin that failed. */
+    private static String curlArguments(OriginError error, @Nullable Route route, String target) {
+        OriginAddress failed =
+                (route == null ? List.<OriginAddress>of() : route.origins())
+                        .stream()
                                 .filter(origin -> origin.hostAndPort().equals(error.upstream()))
-                                .anyMatch(OriginAddress::tls);
-        return isSecure ? "https://" : "http://";
+                                .findFirst()
+                                .orElse(null);
+        if (failed != null && failed.isSocket()) {
+            return "--unix-socket "
+                    + quoted(failed.socket())
+                    + " "
+                    + quoted("http://localhost" + target);
+        }
+        return quoted(
+                (failed != null && failed.tls() ? "https://" : "http://")
+                        + error.upstream()
+                        + target);
     }
 
     private static Diagnosis neverRequested(UrlReport report) {

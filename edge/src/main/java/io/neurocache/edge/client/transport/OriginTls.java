@@ -18,7 +18,6 @@ import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -65,6 +64,9 @@ public final class OriginTls {
 
     /** The tags of host names and IP addresses among alternative names (RFC 5280 §4.2.1.6). */
     private static final Set<Object> HOST_TAGS = Set.of(2, 7);
+
+    /** What the JDK rejects in a server name. Such a handshake names no server. */
+    private static final Pattern UNSENDABLE = Pattern.compile("_|(^|\\.)-|-($|\\.)");
 
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|(?<!\\\\),)CN=([^,]+)");
 
@@ -113,11 +115,11 @@ public final class OriginTls {
         SslContext context = http2 ? prepared.http2 : prepared.http1;
         SslHandler handler = context.newHandler(allocator, server.host(), server.port());
         handler.setCloseNotifyFlushTimeout(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-        if (HostMap.isValidName(server.host())) {
-            // Netty names no server without a dot or with an underscore, such as a container.
+        if (HostMap.isName(server.host()) && !UNSENDABLE.matcher(server.host()).find()) {
+            // Netty names no server without a dot, such as a container, but some require it.
             SSLParameters parameters = handler.engine().getSSLParameters();
-            byte[] name = server.host().getBytes(StandardCharsets.US_ASCII);
-            parameters.setServerNames(List.of(new SNIHostName(name)));
+
+            parameters.setServerNames(List.of(new SNIHostName(server.host())));
             handler.engine().setSSLParameters(parameters);
         }
         return handler;

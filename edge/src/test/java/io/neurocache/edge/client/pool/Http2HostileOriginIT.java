@@ -3,6 +3,7 @@ package io.neurocache.edge.client.pool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.config.OriginGroup;
@@ -76,6 +77,32 @@ class Http2HostileOriginIT {
 
     private RecordedCall get(FakeOrigin origin) {
         return rig.send(group(origin, Duration.ofSeconds(10)), OriginRig.get("/")).await();
+    }
+
+    /** Creates an origin that responds to each request with a status and nothing else. */
+    private static FakeOrigin responding(String status) {
+        int endHeadersAndStream = 5;
+        return origin((client, stream) ->
+                client.send(
+                        Http2Frames.HEADERS,
+                        endHeadersAndStream,
+                        stream,
+                        Http2Frames.block(":status", status)));
+    }
+
+    @Test
+    void aClientGetsOnlyOneOfTwoResponses() {
+        try (FakeOrigin first = responding("503");
+                FakeOrigin second = responding("204")) {
+            Duration minute = Duration.ofMinutes(1);
+            List<OriginAddress> both = List.of(first.address(), second.address());
+            OriginRules rules = OriginRig.rules(OriginRules.Balance.FIRST, Http2.ON);
+            var group = new OriginGroup(both, minute, minute, "", rules, OriginSite.NONE);
+            // The first one is passed on if it takes too long. The call checks its own contract.
+            OriginRig.await(
+                    "the second response",
+                    () -> rig.send(group, OriginRig.get("/")).await().status() == 204);
+        }
     }
 
     private static byte[] number(int value) {

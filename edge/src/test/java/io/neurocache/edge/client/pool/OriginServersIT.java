@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.OriginAddress;
-import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.TlsSettings;
@@ -22,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -147,7 +147,8 @@ class OriginServersIT {
         try (OriginRig own = isNio ? OriginRig.nio() : OriginRig.usual();
                 ServerSocketChannel server =
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            assertEquals(Kind.UNREACHABLE, own.get(address, "/").kind());
+            String detail = own.get(address, "/").failure().detail();
+            assertTrue(detail.toLowerCase(Locale.ROOT).contains("no such file"), detail);
             server.bind(UnixDomainSocketAddress.of(file));
             RecordedCall call = own.send(OriginRig.group(address), OriginRig.get("/"));
             try (SocketChannel accepted = server.accept()) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.Der;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
@@ -25,8 +27,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.KeyStore;
+import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -196,6 +201,40 @@ class OriginTlsIT {
             assertEquals("inner.example", get(rig, group(origin, right), "a.example").text());
             assertEquals(Kind.UNREACHABLE, get(rig, group(origin, wrong), "inner.example").kind());
             assertEquals(Kind.UNREACHABLE, get(rig, group(origin, withoutCa), "a.example").kind());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my_app", "a_b.example", "-a.example", "a-.example"})
+    void aNameThatTlsCannotCarryIsNotSent(String host) {
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = FakeOrigin.startTls(server, FakeOrigin.ok("secret"))) {
+            assertEquals("secret", get(rig, OriginRig.group(origin.address()), host).text());
+        }
+    }
+
+    @Test
+    void aCertificateWithoutNamesCountsOnlyIfItIsTrustedItself() throws Exception {
+        CertificateIssuer issuer = new CertificateIssuer(new SecureRandom());
+        KeyPair keys = issuer.newKeys();
+        var validity =
+                new CertificateIssuer.Validity(Instant.EPOCH, Instant.now().plusSeconds(3600));
+        byte[] name = CertificateIssuer.name("appliance");
+        byte[] noAuthority = Der.sequence(CertificateIssuer.critical("2.5.29.19", Der.sequence()));
+        List<X509Certificate> own =
+                List.of(
+                        issuer.signed(
+                                name,
+                                name,
+                                keys.getPublic(),
+                                validity,
+                                noAuthority,
+                                keys.getPrivate()));
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(new ServerCertificate(keys.getPrivate(), own))) {
+            var tls = new TlsSettings("", own, List.of(), null, List.of());
+            assertEquals(200, get(rig, group(origin, tls), "a.example").status());
+            assertEquals(-1, get(rig, group(origin, TlsSettings.DEFAULT), "a.example").status());
         }
     }
 
