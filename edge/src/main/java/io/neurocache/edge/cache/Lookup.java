@@ -395,11 +395,12 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
             return false;
         }
         RequestHead head = head();
-        boolean isForOne = !Storability.mayCollapse(head) || cache.fills.isUncacheable(key());
+
         return !head.method().equals("HEAD")
                 && !Storability.asksForEvents(head)
                 && !cache.fills.isTooLarge(key())
-                && !(isForOne && Conditional.mayGetPartialResponse(head.fields()));
+                && !(Conditional.mayGetPartialResponse(head.fields())
+                        && (!Storability.mayCollapse(head) || cache.fills.isUncacheable(key())));
     }
 
     private void askUpstream(boolean byFill) {

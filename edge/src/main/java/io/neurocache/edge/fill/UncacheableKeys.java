@@ -54,7 +54,8 @@ final class UncacheableKeys {
     }
 
     private static int slot(long hash) {
-        return 2 * (int) ((hash >>> 32) & (SLOTS - 1));
+        // The last chars of a key hardly reach the high bits of FNV-1a.
+        return 2 * (int) (((hash * 0x9e37_79b9_7f4a_7c15L) >>> 48) & (SLOTS - 1));
     }
 
     /** Returns the FNV-1a hash of the chars. Never 0, which marks an empty slot. */

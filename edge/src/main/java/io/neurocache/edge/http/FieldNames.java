@@ -9,31 +9,36 @@ import java.util.List;
  * variable {@code HTTP_X_REAL_IP}. Lookups do not allocate. Immutable.
  */
 final class FieldNames {
-    /** The names by their length. */
-    private final String[][] names;
+    private static final int SLOTS = 64;
 
-    private final String[] prefixes;
+    /** The folded names and prefixes, by their first character. A prefix ends in {@code *}. */
+    private final byte[][][] entries = new byte[SLOTS][][];
 
-    private FieldNames(List<String> exact, List<String> prefixes) {
-        this.names = new String[exact.stream().mapToInt(String::length).max().orElse(0) + 1][];
+    private FieldNames(List<String> names) {
         Arrays.setAll(
-                names,
-                length ->
-                        exact.stream()
-                                .filter(name -> name.length() == length)
-                                .toArray(String[]::new));
-        this.prefixes = prefixes.toArray(String[]::new);
+                entries,
+                slot ->
+                        names.stream()
+                                .filter(name -> slot(name.charAt(0)) == slot)
+                                .map(FieldNames::entry)
+                                .toArray(byte[][]::new));
     }
 
     /** Parses names that white space separates. One that ends in {@code *} is a prefix. */
     static FieldNames of(String text) {
-        List<String> all = List.of(text.strip().split("\\s+"));
-        return new FieldNames(
-                all.stream().filter(name -> !name.endsWith("*")).toList(),
-                all.stream()
-                        .filter(name -> name.endsWith("*"))
-                        .map(name -> name.substring(0, name.length() - 1))
-                        .toList());
+        return new FieldNames(List.of(text.strip().split("\\s+")));
+    }
+
+    private static int slot(char first) {
+        return folded(first) % SLOTS;
+    }
+
+    private static byte[] entry(String name) {
+        byte[] entry = new byte[name.length()];
+        for (int i = 0; i < entry.length; i++) {
+            entry[i] = (byte) (name.charAt(i) == '*' ? '*' : folded(name.charAt(i)));
+        }
+        return entry;
     }
 
     boolean contains(String name) {
@@ -42,17 +47,20 @@ final class FieldNames {
 
     /** Returns whether the set has the name between two indexes of a text. */
     boolean contains(String text, int start, int end) {
-        int length = end - start;
-        if (length < names.length) {
-            for (String name : names[length]) {
-                if (startsWith(text, start, name)) {
+        if (start == end) {
+            return false;
+        }
+        for (byte[] entry : entries[slot(text.charAt(start))]) {
+            boolean isPrefix = entry[entry.length - 1] == '*';
+            int length = isPrefix ? entry.length - 1 : entry.length;
+            if (isPrefix ? length <= end - start : length == end - start) {
+                int at = 0;
+                while (at < length && folded(text.charAt(start + at)) == entry[at]) {
+                    at++;
+                }
+                if (at == length) {
                     return true;
                 }
-            }
-        }
-        for (String prefix : prefixes) {
-            if (prefix.length() <= length && startsWith(text, start, prefix)) {
-                return true;
             }
         }
         return false;
@@ -60,22 +68,19 @@ final class FieldNames {
 
     /** Returns whether such applications take two names for the same. */
     static boolean areAlike(String one, String other) {
-        return one.length() == other.length() && startsWith(one, 0, other);
+        int at = 0;
+        while (at < one.length()
+                && at < other.length()
+                && folded(one.charAt(at)) == folded(other.charAt(at))) {
+            at++;
+        }
+        return at == one.length() && at == other.length();
     }
 
     /** Returns whether a name consists of letters, digits and hyphens, as almost all do. */
     static boolean isPlain(String name) {
         for (int i = 0; i < name.length(); i++) {
             if (folded(name.charAt(i)) == '-' && name.charAt(i) != '-') {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean startsWith(String text, int start, String prefix) {
-        for (int i = 0; i < prefix.length(); i++) {
-            if (folded(text.charAt(start + i)) != folded(prefix.charAt(i))) {
                 return false;
             }
         }

@@ -31,11 +31,13 @@ public final class HopByHop {
      */
     public static Fields endToEnd(Fields fields) {
         Set<String> listed = connectionOptions(fields);
-        Fields.Builder kept = Fields.builder();
+        Fields.Builder kept = Fields.builder(fields.count());
         for (int i = 0; i < fields.count(); i++) {
             String name = fields.name(i);
             if (!isHopByHop(name)
-                    && (name.equalsIgnoreCase("Host") || !listed.contains(Tokens.lower(name)))) {
+                    && (listed.isEmpty()
+                            || name.equalsIgnoreCase("Host")
+                            || !listed.contains(Tokens.lower(name)))) {
                 kept.add(name, fields.value(i));
             }
         }
@@ -76,6 +78,9 @@ public final class HopByHop {
 
     /** Returns the names that Connection lists, in lower case. */
     private static Set<String> connectionOptions(Fields fields) {
+        if (!fields.contains("Connection")) {
+            return Set.of();
+        }
         Set<String> listed = new HashSet<>();
         Tokens.list(fields, "Connection").forEach(name -> listed.add(Tokens.lower(name)));
         return listed;

@@ -112,6 +112,16 @@ public final class Tokens {
         return at;
     }
 
+    /** Returns whether a list has a name, in any case. */
+    public static boolean isAmong(String name, List<String> names) {
+        for (int i = 0; i < names.size(); i++) {
+            if (names.get(i).equalsIgnoreCase(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Converts ASCII letters to lower case. */
     public static String lower(String text) {
         return text.toLowerCase(Locale.ROOT);

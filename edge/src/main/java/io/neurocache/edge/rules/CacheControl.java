@@ -238,6 +238,9 @@ public final class CacheControl {
 
         /** Returns the field names of a qualified directive; none if it is not qualified. */
         List<String> fieldNames() {
+            if (argument.isEmpty()) {
+                return List.of();
+            }
             List<String> listed = Tokens.list(argument);
             return !malformed && listed.stream().allMatch(Tokens::isToken) ? listed : List.of();
         }
@@ -285,10 +288,12 @@ public final class CacheControl {
         }
 
         List<String> fieldNames(String name) {
-            return list.stream()
-                    .filter(each -> each.name.equals(name))
-                    .flatMap(each -> each.fieldNames().stream())
-                    .toList();
+            return has(name, each -> !each.argument.isEmpty())
+                    ? list.stream()
+                            .filter(each -> each.name.equals(name))
+                            .flatMap(each -> each.fieldNames().stream())
+                            .toList()
+                    : List.of();
         }
     }
 }

@@ -51,7 +51,8 @@ public final class UpstreamSelector {
 
     final BufferBudget bufferBudget = new BufferBudget(MAX_HELD_BYTES);
 
-    private final UpstreamRequestBuilder requests = new UpstreamRequestBuilder(this::pseudonym);
+    private final UpstreamRequestBuilder requests =
+            new UpstreamRequestBuilder(() -> this.pseudonym);
 
     /** Replaces the ID of the cluster while that is unknown. */
     private final int ownId;
@@ -63,10 +64,15 @@ public final class UpstreamSelector {
     final EdgeCounters counters;
     private final EdgeClock clock;
     private volatile PeerSet peerSet = PeerSet.ALONE;
+
+    /** The name of the cluster in CDN-Loop. It is the same on all edges. */
+    private volatile String pseudonym;
+
     private volatile PeerKey ownKey = PeerKey.NONE;
 
     public UpstreamSelector(EdgeContext context, OriginClient origins, PeerClient peers) {
         this.ownId = context.environment().random().nextInt();
+        this.pseudonym = pseudonymOf(PeerSet.ALONE);
         this.origins = origins;
         this.peers = peers;
         this.objects = context.catalog();
@@ -77,6 +83,7 @@ public final class UpstreamSelector {
 
     /** Replaces the set of peers. Connections to peers that left close by themselves. */
     public void replacePeers(PeerSet next) {
+        pseudonym = pseudonymOf(next);
         peerSet = next;
         peers.retain(next.all().stream().map(Peer::address).toList());
     }
@@ -111,9 +118,8 @@ public final class UpstreamSelector {
         return requests;
     }
 
-    /** Returns the name of the cluster in CDN-Loop. It is the same on all edges. */
-    private String pseudonym() {
-        long id = peerSet.clusterId();
+    private String pseudonymOf(PeerSet edges) {
+        long id = edges.clusterId();
         return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UncacheableKeysTest {
@@ -29,6 +30,14 @@ class UncacheableKeysTest {
         keys.add("a", 503, NOW);
         assertTrue(keys.contains("a", after(4)));
         assertFalse(keys.contains("a", after(5)));
+    }
+
+    @Test
+    void keysThatDifferOnlyAtTheEndRarelyDisplaceEachOther() {
+        IntStream.range(0, 1000).forEach(page -> keys.add("/page/" + page, 200, NOW));
+        assertTrue(
+                IntStream.range(0, 1000).filter(page -> keys.contains("/page/" + page, NOW)).count()
+                        > 950);
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
-import java.util.Set;
+import java.util.List;
 
 /** Encodes field sections of HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1, RFC 9114 §4.3.1). */
 public final class RequestSection {
@@ -34,7 +34,7 @@ public final class RequestSection {
         section.add(SCHEME, tls ? HTTPS : HTTP);
         section.add(AUTHORITY, new AsciiString(head.authority()));
         section.add(PATH, new AsciiString(head.target()));
-        addFields(section, head.fields(), Set.of("host", "content-length"));
+        addFields(section, head.fields(), List.of("host", "content-length"));
         if (HopByHop.acceptsTrailers(head.fields())) {
             section.add(TE, TRAILERS);
         }
@@ -52,10 +52,10 @@ public final class RequestSection {
     }
 
     private static void addFields(
-            Headers<CharSequence, CharSequence, ?> section, Fields fields, Set<String> skipped) {
+            Headers<CharSequence, CharSequence, ?> section, Fields fields, List<String> skipped) {
         HopByHop.endToEnd(fields)
                 .forEach((name, value) -> {
-                    if (!skipped.contains(Tokens.lower(name))) {
+                    if (!Tokens.isAmong(name, skipped)) {
                         section.add(
                                 new AsciiString(Tokens.lower(name)),
                                 new AsciiString(Tokens.trim(value)));

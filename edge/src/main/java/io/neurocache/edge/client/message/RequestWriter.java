@@ -7,7 +7,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
+import java.util.List;
 
 /**
  * Encodes requests in HTTP/1.1 syntax (RFC 9112 §3).
@@ -19,8 +19,8 @@ import java.util.Set;
  */
 public final class RequestWriter {
     /** Fields that control framing or the connection; only this class writes them. */
-    private static final Set<String> OURS =
-            Set.of(
+    private static final List<String> OURS =
+            List.of(
                     "host",
                     "content-length",
                     "transfer-encoding",
@@ -31,8 +31,11 @@ public final class RequestWriter {
                     "upgrade");
 
     /** Fields that could change the meaning of the message and are not allowed in trailers. */
-    static final Set<String> NOT_IN_TRAILERS =
-            Set.of("host", "content-length", "transfer-encoding", "connection", "trailer");
+    static final List<String> NOT_IN_TRAILERS =
+            List.of("host", "content-length", "transfer-encoding", "connection", "trailer");
+
+    /** What a head has besides its target and fields. */
+    private static final int USUAL_EXTRA_CHARS = 96;
 
     private RequestWriter() {}
 
@@ -72,11 +75,17 @@ public final class RequestWriter {
     public static ByteBuf head(
             ByteBufAllocator allocator, RequestHead head, long bodyLength, boolean keepAlive) {
         StringBuilder out =
-                new StringBuilder(head.method() + " " + head.target() + " HTTP/1.1\r\n");
-        out.append("Host: ")
+                new StringBuilder(
+                        USUAL_EXTRA_CHARS
+                                + head.target().length()
+                                + (int) head.fields().sizeBytes());
+        out.append(head.method())
+                .append(' ')
+                .append(head.target())
+                .append(" HTTP/1.1\r\nHost: ")
                 .append(head.authority())
-                .append("\r\n")
-                .append(lines(head.fields(), OURS));
+                .append("\r\n");
+        addLines(out, head.fields(), OURS);
         if (bodyLength < 0) {
             out.append("Transfer-Encoding: chunked\r\n");
         } else if (bodyLength > 0 || statesLength(head)) {
@@ -105,17 +114,17 @@ public final class RequestWriter {
 
     /** Encodes the last chunk with trailers that passed {@link #checkFields}. */
     static ByteBuf lastChunk(ByteBufAllocator allocator, Fields trailers) {
-        return latin1(allocator, "0\r\n" + lines(trailers, NOT_IN_TRAILERS) + "\r\n");
+        StringBuilder out = new StringBuilder("0\r\n");
+        addLines(out, trailers, NOT_IN_TRAILERS);
+        return latin1(allocator, out.append("\r\n").toString());
     }
 
-    private static String lines(Fields fields, Set<String> skipped) {
-        StringBuilder lines = new StringBuilder();
-        fields.forEach((name, value) -> {
-            if (!skipped.contains(Tokens.lower(name))) {
-                lines.append(name).append(": ").append(value).append("\r\n");
+    private static void addLines(StringBuilder out, Fields fields, List<String> skipped) {
+        for (int i = 0; i < fields.count(); i++) {
+            if (!Tokens.isAmong(fields.name(i), skipped)) {
+                out.append(fields.name(i)).append(": ").append(fields.value(i)).append("\r\n");
             }
-        });
-        return lines.toString();
+        }
     }
 
     /**

@@ -55,7 +55,13 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     private final Future<?> timer;
 
     /** What identifies an {@link Origin}. Clients have no influence on it. */
-    private record Use(OriginAddress address, OriginSite site, String healthPath) {}
+    private record Use(OriginAddress address, OriginSite site, String healthPath) {
+        /** Hashing the TLS settings of the site would slow down every request. */
+        @Override
+        public int hashCode() {
+            return 31 * address.hashCode() + site.healthHost().hashCode();
+        }
+    }
 
     /**
      * Creates a pool for the event loops of a group, which the caller must close.
