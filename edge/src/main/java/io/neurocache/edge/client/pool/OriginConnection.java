@@ -460,9 +460,12 @@ final class OriginConnection extends ChannelInboundHandlerAdapter implements Ori
         current.ended(trailers);
     }
 
-    /** A body that ends with its connection is complete only if the origin closed it properly. */
+    /**
+     * A body that ends with its connection is complete only if the origin closed it properly. Many
+     * omit close_notify for a tunnel, whose protocol has its own end.
+     */
     private boolean endedCleanly() {
-        return !readBroken && (!tls || closeNotified);
+        return !readBroken && (!tls || closeNotified || framing instanceof ResponseFraming.Tunnel);
     }
 
     /**
