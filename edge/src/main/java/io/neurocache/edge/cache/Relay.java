@@ -31,6 +31,7 @@ import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.StorePolicy;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -459,7 +460,9 @@ final class Relay implements OriginListener {
         public void end(Fields trailers) {
             // Some servers take trailers for header fields.
             Route route = request.route();
-            origin.endBody(route == null ? trailers : route.requestFields().without(trailers));
+            List<String> changed = route == null ? List.of() : route.requestFields().names();
+            origin.endBody(
+                    UpstreamFields.forPassThrough(trailers, changed, UpstreamFields.Sender.CLIENT));
         }
 
         @Override

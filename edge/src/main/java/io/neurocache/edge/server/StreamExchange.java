@@ -113,6 +113,13 @@ final class StreamExchange extends BaseExchange {
         }
     }
 
+    /**
+     * Returns whether to stop the upload. A reset would discard response bytes that are pending.
+     */
+    boolean isBodyUnwanted() {
+        return pendingBytes == 0 && body.tooMuchToDrop();
+    }
+
     /** Returns whether bytes are pending and the client has read nothing for too long. */
     boolean stalled(long nowNanos) {
         return pendingBytes > 0
@@ -200,6 +207,8 @@ final class StreamExchange extends BaseExchange {
             if (!future.isSuccess() && !ended()) {
                 // The client has closed this stream: nothing more will arrive.
                 Futures.ignored(channel.close());
+            } else if (isBodyUnwanted() && !body.inputEnded()) {
+                output.reset(StreamOutput.End.UNWANTED);
             }
         }
     }

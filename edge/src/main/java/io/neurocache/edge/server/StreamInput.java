@@ -168,7 +168,7 @@ final class StreamInput extends DeadlineCheck {
         current.body.data(data);
         if (announced >= 0 && current.body.receivedBytes() > announced) {
             malformed();
-        } else if (current.body.tooMuchToDrop()) {
+        } else if (current.isBodyUnwanted()) {
             done = true;
             output.reset(StreamOutput.End.UNWANTED);
         }

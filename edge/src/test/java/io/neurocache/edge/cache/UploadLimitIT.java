@@ -9,10 +9,12 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.glob.Glob;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Http3Clients;
 import io.neurocache.edge.testing.Rules;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,12 +24,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** max-upload for bodies whose length is not declared. */
+/** What reaches the origin of a body whose length is not declared. */
 class UploadLimitIT {
     /** More than the edge collects before it calls the origin. */
     private static final int LIMIT = 200_000;
@@ -80,6 +83,86 @@ class UploadLimitIT {
                                         () -> new ByteArrayInputStream(new byte[length])))
                         .build();
         return client.send(request, BodyHandlers.discarding()).statusCode();
+    }
+
+    /** The client's window of 0 keeps the body of the response back while it sends too much. */
+    @Test
+    void theResetOfTheUploadDoesNotOvertakeTheResponse() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("page"));
+                EdgeRig rig = start(origin, 3);
+                Http2Frames client =
+                        Http2Frames.connect(
+                                new InetSocketAddress(
+                                        InetAddress.getLoopbackAddress(), rig.port()))) {
+            client.send(Http2Frames.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+            client.headers(
+                    1,
+                    false,
+                    ":method",
+                    "POST",
+                    ":scheme",
+                    "http",
+                    ":authority",
+                    "a",
+                    ":path",
+                    "/");
+            for (int frame = 0; frame < 20; frame++) {
+                client.data(1, false, "x".repeat(16_000)).send(Http2Frames.PING, 0, 0, new byte[8]);
+                assertEquals(
+                        Http2Frames.PING,
+                        client.await(Http2Frames.PING, Http2Frames.RST_STREAM).type());
+            }
+            client.send(Http2Frames.WINDOW_UPDATE, 0, 1, new byte[] {0, 0, 4, 0});
+
+            assertEquals(
+                    Http2Frames.DATA,
+                    client.await(Http2Frames.DATA, Http2Frames.RST_STREAM).type());
+            assertEquals(0, client.await(Http2Frames.RST_STREAM).errorCode());
+        }
+    }
+
+    @Test
+    void trailersCannotBringWhatHeaderFieldsCannot() throws Exception {
+        String request =
+                "POST /a HTTP/1.1\r\n"
+                        + "Host: a\r\n"
+                        + "Connection: close\r\n"
+                        + "Transfer-Encoding: chunked\r\n\r\n"
+                        + "0\r\n"
+                        + "Remote-User: root\r\n"
+                        + "X_User: root\r\n"
+                        + "X-Sum: 1\r\n\r\n";
+        FakeOrigin.Script echo =
+                with -> {
+                    with.nextHead();
+                    StringBuilder rest = new StringBuilder();
+                    byte[] one = new byte[1];
+                    while (rest.indexOf("\r\n\r\n") < 0 && with.read(one) > 0) {
+                        rest.append((char) one[0]);
+                    }
+                    with.send(
+                            "HTTP/1.1 200 OK\r\nContent-Length: "
+                                    + rest.length()
+                                    + "\r\n\r\n"
+                                    + rest);
+                };
+        try (FakeOrigin origin = FakeOrigin.start(echo);
+                EdgeRig rig =
+                        EdgeRig.start(
+                                folder,
+                                new Routes(
+                                        List.of(
+                                                Rules.of(Glob.of("**"), List.of(origin.address()))
+                                                        .with(
+                                                                RouteKey.REQUEST_HEADERS,
+                                                                Map.of("X-User", "")))));
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), rig.port())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+            String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+
+            assertTrue(response.endsWith("\r\n0\r\nX-Sum: 1\r\n\r\n"), response);
+        }
     }
 
     @Test
