@@ -86,7 +86,7 @@ final class TlsHandler extends SslHandler {
     }
 
     private boolean isEngineBusy() {
-        return openTasks.get() > 0 && !handshakeFuture().isDone();
+        return openTasks.get() > 0 && !handshakeFuture().isSuccess();
     }
 
     /** A task may fail after the connection has closed, when no gate follows any more. */

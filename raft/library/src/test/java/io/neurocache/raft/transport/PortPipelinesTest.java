@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -112,15 +113,18 @@ class PortPipelinesTest {
 
     /** A client can make a task take 100 ms, in which it holds the lock of the engine. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aConnectionEndsWithoutTheEngineWhileItsTaskMayRun(boolean isReset) {
+    @ValueSource(strings = {"reset", "shutdown", "timeout"})
+    void aConnectionEndsWithoutTheEngineWhileItsTaskMayRun(String end) {
         EmbeddedChannel channel = sendHello("192.0.2.1");
         SSLEngine engine = channel.pipeline().get(TlsHandler.class).engine();
 
-        if (isReset) {
-            channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
-        } else {
-            channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        switch (end) {
+            case "reset" -> channel.pipeline().fireExceptionCaught(new IOException("reset"));
+            case "shutdown" ->
+                    channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            default ->
+                    channel.advanceTimeBy(
+                            PendingHandshakes.HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
         }
         channel.runPendingTasks();
 
