@@ -332,6 +332,7 @@ public final class Edge extends EdgeCore {
      * @return whether all of them finished before the deadline
      */
     public boolean drain(Duration deadline) {
+        endLocalToken();
         long endNanos = System.nanoTime() + deadline.toNanos();
         siteServers.forEach(each -> each.server.startDraining());
         boolean isDrained = server().drain(deadline);
@@ -341,9 +342,15 @@ public final class Edge extends EdgeCore {
         return isDrained;
     }
 
+    /** Runs before the port is free, where any user of the host could collect that token. */
+    private void endLocalToken() {
+        accessControl().tokens().replaceLocal(null);
+    }
+
     /** Stops at once, and flushes the slab to disk. */
     @Override
     public void close() throws IOException {
+        endLocalToken();
         siteServers.forEach(each -> each.server.close());
         HttpServer running = server;
         if (running != null) {

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with the access token that remote writes and admin requests need: 256 random bits in
- * base64url, readable by its owner only. Operators may replace the token with their own.
+ * The file with the access token that remote writes and admin requests need: {@code nc_} and 256
+ * random bits in base64url, readable by its owner only. Operators may replace the token with their
+ * own.
  *
  * <p>Thread-safe as long as only one thread uses a file at a time.
  */
@@ -60,7 +61,7 @@ final class TokenFile {
     static String generate(SecureRandom random) {
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        return "nc_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
     private static void create(Path file, SecureRandom random) throws IOException {

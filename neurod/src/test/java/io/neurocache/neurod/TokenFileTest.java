@@ -41,7 +41,7 @@ final class TokenFileTest {
         AccessToken token = ensure();
         String text = Files.readString(file);
 
-        assertTrue(text.matches("[A-Za-z0-9_-]{43}\n"), "256 bits in base64url");
+        assertTrue(text.matches("nc_[A-Za-z0-9_-]{43}\n"), "256 bits in base64url");
         assertEquals(AccessToken.of(text.strip()), token);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));

@@ -205,10 +205,18 @@ public final class AccessControl {
         return token == null || token.equals(tokens.own()) ? null : secret;
     }
 
-    /** Returns whether a request has a valid token, whatever its scope. */
+    /** Returns whether a request has a token that is valid here, or may be on another node. */
     public boolean hasToken(RequestHead request) {
-        @Nullable String secret = bearer(request);
-        return secret != null && tokens.find(secret) != null;
+        if (request.fields().contains("Authorization")) {
+            for (String value : request.fields().all("Authorization")) {
+                @Nullable String secret = bearer(value);
+                if (secret != null
+                        && (AccessTokens.isGenerated(secret) || tokens.find(secret) != null)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns the hash of the token that authorizes a request. */
@@ -299,9 +307,11 @@ public final class AccessControl {
 
     private static @Nullable String bearer(RequestHead request) {
         @Nullable String value = request.fields().first("Authorization");
-        return value != null
-                        && request.fields().count("Authorization") == 1
-                        && value.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        return value == null || request.fields().count("Authorization") > 1 ? null : bearer(value);
+    }
+
+    private static @Nullable String bearer(String value) {
+        return value.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 ? value.substring(BEARER.length()).trim()
                 : null;
     }

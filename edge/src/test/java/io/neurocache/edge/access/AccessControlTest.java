@@ -2,6 +2,7 @@ package io.neurocache.edge.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -57,6 +58,27 @@ class AccessControlTest {
                         request.target(),
                         request.fields());
         return check(accessControl, Scope.READ, get, remote);
+    }
+
+    @Test
+    void aTokenEndsWithTheAuthorityThatItNames() {
+        String token = "nc_" + "a".repeat(43) + "." + "1".repeat(32);
+        tokens.replaceShared(Map.of(AccessToken.hashOf(token), Scope.ADMIN));
+
+        tokens.replaceAuthorities(() -> List.of("2".repeat(64), "1".repeat(64)));
+        assertNotNull(tokens.find(token));
+        tokens.replaceAuthorities(() -> List.of("2".repeat(64)));
+        assertNull(tokens.find(token));
+    }
+
+    @Test
+    void tokensOfOtherNodesAndInRepeatedFieldsAreKeptFromOrigins() {
+        String field = "Authorization";
+        assertTrue(accessControl.hasToken(request("a", field, "Bearer nc_" + "a".repeat(43))));
+        assertTrue(
+                accessControl.hasToken(
+                        request("a", field, "Basic YTpi", field, "Bearer " + TOKEN)));
+        assertFalse(accessControl.hasToken(request("a", field, "Bearer nc_of-an-application")));
     }
 
     private static RequestHead request(String authority, String... fields) {

@@ -46,6 +46,7 @@ public final class ClusterTokens {
     /** Uses the tokens and the keys of sessions that all nodes with this secret derive. */
     public void useSecret(SharedSecret secret) {
         tokens.replaceDerived(secret.adminTokens());
+        tokens.replaceAuthorities(secret.authority()::hashes);
         sessions.replaceKeys(secret.keys("session"));
     }
 
