@@ -3,11 +3,8 @@ package io.neurocache.neurod.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.cluster.admin.AdminJson;
-import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
-import io.neurocache.cluster.protocol.Consistency;
-import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.config.Units;
 import io.neurocache.edge.exchange.Exchange;
@@ -20,13 +17,12 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.http.BlockingRequests;
 import io.neurocache.neurod.http.RequestException;
 import io.neurocache.neurod.http.Responses;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.AuthException;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -47,11 +43,6 @@ public final class JoinApi {
     private static final int MAX_USES = 63;
     private static final Duration MAX_TTL = Duration.ofDays(7);
     private static final long LEAVE_SECONDS = 60;
-
-    /** The keys of the nodes themselves are between these two. */
-    private static final String OWN_KEYS = "neurocache/";
-
-    private static final ByteString AFTER_OWN_KEYS = ByteString.utf8(OWN_KEYS + "~");
 
     private final Joiner joiner;
     private final Settings settings;
@@ -168,7 +159,7 @@ public final class JoinApi {
                 && isListedAt(invitation.server())) {
             return settings.id();
         }
-        String loss = body.force ? "" : loss(isMember);
+        String loss = body.force ? "" : joiner.loss(isMember);
         rejectIf(
                 !loss.isEmpty(),
                 "This node's cluster has "
@@ -193,42 +184,11 @@ public final class JoinApi {
 
     /** A node keeps its secret and its list of members after its removal, and after a recovery. */
     private boolean isListedAt(Endpoint server) throws RequestException {
-        ClientConfig config =
-                new ClientConfig(List.of(server), Guests.TIMEOUT, joiner.raft.security());
-        try (RaftClient other = new RaftClient(config)) {
+        try (RaftClient other = joiner.clientOf(server)) {
             return other.status().clusterId() == joiner.raft.status().clusterId()
                     && other.members().stream().anyMatch(each -> each.id() == settings.id());
         } catch (IOException e) {
             throw rejection("Cannot reach " + server + " (" + e.getMessage() + ").");
-        }
-    }
-
-    /** Returns what this node's cluster has that is worth keeping; empty if it is unused. */
-    private String loss(boolean isMember) throws IOException {
-        try (RaftClient own = joiner.client(List.of())) {
-            if (isMember && own.members().size() > 1) {
-                return "other members";
-            } else if (Files.exists(settings.clusterOrigins())) {
-                return "sites";
-            }
-            for (ByteString after : List.of(ByteString.EMPTY, AFTER_OWN_KEYS)) {
-                if (own.scan(ByteString.EMPTY, after, 1, true, Consistency.STALE).items().stream()
-                        .anyMatch(first -> !first.key().text().startsWith(OWN_KEYS))) {
-                    return "keys";
-                }
-            }
-            ByteString after = ByteString.EMPTY;
-            while (true) {
-                Reply.Entries page =
-                        own.entries(
-                                ByteString.EMPTY, after, Limits.MAX_SCAN_ITEMS, Consistency.STALE);
-                if (page.entries().stream().anyMatch(each -> each.putIndex() > 0)) {
-                    return "uploads";
-                } else if (!page.more()) {
-                    return "";
-                }
-                after = page.entries().getLast().key();
-            }
         }
     }
 
@@ -271,6 +231,14 @@ public final class JoinApi {
                 "A node with --join would join again: stop it instead.");
         if (!body.force && !joiner.cluster.isRemoved()) {
             Reply reply = requestRemoval();
+            if (reply == null
+                    || (reply instanceof Reply.Failed failed
+                            && failed.code() == ErrorCode.TIMEOUT)) {
+                throw new RequestException(
+                        504,
+                        "The cluster may still remove this node: run neuroctl leave again.",
+                        Fields.EMPTY);
+            }
             String reason = reply instanceof Reply.Failed failed ? failed.message() : "no reply";
             rejectIf(
                     !(reply instanceof Reply.Done),

@@ -4,7 +4,9 @@ import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
+import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.JoiningNode;
+import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.address.HostPort;
@@ -14,17 +16,22 @@ import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Identity.State;
 import io.neurocache.neurod.config.Settings;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +53,12 @@ public final class Joiner implements AutoCloseable {
     private static final Duration WAITING_PERIOD = Duration.ofSeconds(1);
     private static final Duration MEMBER_PERIOD = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(6);
+
+    /** The keys of the nodes themselves are between these two. */
+    private static final String OWN_KEYS = "neurocache/";
+
+    private static final ByteString AFTER_OWN_KEYS = ByteString.utf8(OWN_KEYS + "~");
 
     final Settings settings;
     final ClusterServer raft;
@@ -178,6 +191,7 @@ public final class Joiner implements AutoCloseable {
         List<Endpoint> addresses = addresses();
         List<Founding.Voter> voters = new ArrayList<>();
         List<String> silent = new ArrayList<>();
+        List<Endpoint> members = new ArrayList<>();
         for (Endpoint each : addresses) {
             Guests.Reply reply;
             try {
@@ -190,15 +204,24 @@ public final class Joiner implements AutoCloseable {
             }
             // Only a node that is not empty takes the probe for an invitation.
             if (!reply.rejection().isEmpty()) {
-                Identity.Reset reset = new Identity.Reset(raft.directoryId(), "");
-                join(addresses, raft.security(), identity.host(), reset);
-                return;
-            }
-            if (reply.address().isEmpty()) {
+                members.add(each);
+            } else if (reply.address().isEmpty()) {
                 silent.add(each + " (starting)");
             } else {
                 voters.add(new Founding.Voter(reply.address(), reply.vote()));
             }
+        }
+        if (!members.isEmpty()) {
+            Collection<Endpoint> clusters = clustersAt(members).values();
+            if (clusters.size() > 1) {
+                throw new IOException(clusters + " are in different clusters");
+            }
+            join(
+                    members,
+                    raft.security(),
+                    identity.host(),
+                    new Identity.Reset(raft.directoryId(), ""));
+            return;
         }
         if (!isEmpty()) {
             throw new IOException("no member at " + addresses);
@@ -235,10 +258,86 @@ public final class Joiner implements AutoCloseable {
         Set<Integer> members = edges.members();
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
         boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
-        if (!isAlone && (isLost || !members.equals(knownMembers))) {
+        if (isAlone && settings.join().name() != null) {
+            giveWayToOtherCluster();
+        } else if (!isAlone && (isLost || !members.equals(knownMembers))) {
             announce();
             knownMembers = members;
             lastProblem = "";
+        }
+    }
+
+    /**
+     * A node that has run before it got {@code --join} is a cluster of its own. Of two such nodes,
+     * only one gives way, so that the other can be joined meanwhile.
+     */
+    private void giveWayToOtherCluster() throws IOException {
+        long own = raft.status().clusterId();
+        for (Map.Entry<Long, Endpoint> other : clustersAt(addresses()).entrySet()) {
+            try (RaftClient client = clientOf(other.getValue())) {
+                if (other.getKey() == own
+                        || (other.getKey() < own && client.members().size() == 1)) {
+                    continue;
+                }
+            }
+            String loss = loss(true);
+            if (!loss.isEmpty()) {
+                throw new IOException(
+                        "%s is in another cluster, and this node would lose its %s; empty its data directory"
+                                .formatted(other.getValue(), loss));
+            }
+            LOG.info(
+                    "{} is in another cluster; deleting this node's data to join it",
+                    other.getValue());
+            update(Identity::waiting);
+            return;
+        }
+    }
+
+    /** Returns one address for each cluster that responds, by the cluster's id. */
+    private Map<Long, Endpoint> clustersAt(List<Endpoint> addresses) {
+        Map<Long, Endpoint> clusters = new TreeMap<>();
+        for (Endpoint each : addresses) {
+            try (RaftClient client = clientOf(each)) {
+                clusters.putIfAbsent(client.status().clusterId(), each);
+            } catch (IOException e) {
+                LOG.debug("no status of {}: {}", each, e.getMessage());
+            }
+        }
+        clusters.remove(0L);
+        return clusters;
+    }
+
+    RaftClient clientOf(Endpoint server) {
+        return new RaftClient(new ClientConfig(List.of(server), STATUS_TIMEOUT, raft.security()));
+    }
+
+    /** Returns what this node's cluster has that is worth keeping; empty if it is unused. */
+    String loss(boolean isMember) throws IOException {
+        try (RaftClient own = client(List.of())) {
+            if (isMember && own.members().size() > 1) {
+                return "other members";
+            } else if (Files.exists(settings.clusterOrigins())) {
+                return "sites";
+            }
+            for (ByteString after : List.of(ByteString.EMPTY, AFTER_OWN_KEYS)) {
+                if (own.scan(ByteString.EMPTY, after, 1, true, Consistency.STALE).items().stream()
+                        .anyMatch(first -> !first.key().text().startsWith(OWN_KEYS))) {
+                    return "keys";
+                }
+            }
+            ByteString after = ByteString.EMPTY;
+            while (true) {
+                Reply.Entries page =
+                        own.entries(
+                                ByteString.EMPTY, after, Limits.MAX_SCAN_ITEMS, Consistency.STALE);
+                if (page.entries().stream().anyMatch(each -> each.putIndex() > 0)) {
+                    return "uploads";
+                } else if (!page.more()) {
+                    return "";
+                }
+                after = page.entries().getLast().key();
+            }
         }
     }
 

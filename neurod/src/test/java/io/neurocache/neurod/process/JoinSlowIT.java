@@ -163,6 +163,30 @@ class JoinSlowIT {
         assertEquals(0, second.stop());
     }
 
+    @Test
+    void nodesThatRanAloneBeforeTheyGotTheJoinOptionBecomeOneCluster() throws Exception {
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 cache\n127.0.0.2 cache\n");
+        Files.writeString(folder.resolve("secret"), "s".repeat(32));
+        List<NeurodProcess> alone = List.of(host("127.0.0.1"), host("127.0.0.2"));
+        alone.forEach(JoinSlowIT::awaitStartAndStop);
+        int port = FreePorts.next();
+
+        NeurodProcess first = pod("127.0.0.1", port);
+        NeurodProcess second = pod("127.0.0.2", port);
+        first.await(
+                () -> (first.log() + second.log()).contains("joined a cluster as n2"),
+                "one joins the other");
+        awaitHealthy(first);
+        awaitHealthy(second);
+        assertEquals(2, members("", "127.0.0.1", port).size());
+    }
+
+    private static void awaitStartAndStop(NeurodProcess node) {
+        node.awaitReady();
+        awaitHealthy(node);
+        assertEquals(0, assertDoesNotThrow(node::stop));
+    }
+
     /** For a while after a pod's restart, its name has the old address. */
     @Test
     void aNodeReachesItselfWithoutItsAdvertisedName() throws Exception {
