@@ -5,5 +5,6 @@ kind: ConfigMap
 metadata:
   {{- include "neurocache.metadata" . | nindent 2 }}
 data:
+  founders: {{ include "neurocache.founders" . | quote }}
   origins.yaml: |
     {{- toYaml $file | nindent 4 }}

@@ -55,7 +55,8 @@ spec:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NEURO_ADVERTISE, value: "$(POD).{{ $nodes }}" }
             - { name: NEURO_JOIN, value: {{ $nodes }} }
-            - { name: NEURO_EXPECT, value: {{ include "neurocache.founders" . | quote }} }
+            # From the ConfigMap, so that another number of replicas restarts no pod.
+            - { name: NEURO_EXPECT, valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}, key: founders } } }
             - { name: NEURO_RAFT_SECRET_FILE, value: /etc/neurocache/secret/secret }
             {{- if or .Values.sites .Values.config }}
             - { name: NEURO_ORIGINS, value: /etc/neurocache/config/origins.yaml }

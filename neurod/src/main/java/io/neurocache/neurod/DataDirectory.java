@@ -32,6 +32,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
@@ -59,6 +60,10 @@ public final class DataDirectory implements AutoCloseable {
     private static final int MAX_SMALL_FILE_BYTES = 256;
 
     private static final String RAFT = "raft";
+
+    /** Where a snapshot can be restored beside a running node, for want of a shell. */
+    private static final String RESTORED = "restored";
+
     private static final String OTHER_BUILD =
             "nothing was changed; run the neurod that wrote it, and see docs/guides/upgrade.md";
 
@@ -154,6 +159,10 @@ public final class DataDirectory implements AutoCloseable {
      * @return whether the settings must be read again
      */
     boolean settle(Settings settings) throws IOException {
+        if (Files.isDirectory(path.resolve(RESTORED).resolve(RAFT))) {
+            adoptRestored(settings);
+            return true;
+        }
         Identity identity = Identity.read(path).orElse(settings.join().identity());
         if (identity.reset() == null) {
             boolean hasPeers = settings.join().name() != null || !identity.peers().isEmpty();
@@ -185,6 +194,27 @@ public final class DataDirectory implements AutoCloseable {
         }
         identity.with(identity.host(), identity.peers(), "").write(path);
         return true;
+    }
+
+    /** Moves the data last, so that the next start repeats this after a crash. */
+    private void adoptRestored(Settings settings) throws IOException {
+        Path restored = path.resolve(RESTORED).resolve(RAFT);
+        LOG.warn("replacing the data of this node by {}: it is a new cluster now", restored);
+        String host = settings.join().identity().host();
+        new Identity(
+                        Identity.State.FOUNDER,
+                        RaftStorage.nodeId(restored),
+                        host,
+                        List.of(),
+                        "",
+                        null)
+                .write(path);
+        for (Path each : List.of(raft(), slab(), events())) {
+            deleteContent(each);
+        }
+        Files.deleteIfExists(settings.clusterOrigins());
+        Files.move(restored, raft(), StandardCopyOption.REPLACE_EXISTING);
+        Disk.real().syncDirectory(path);
     }
 
     /** Keeps the directory itself, which may be a link to another disk. */

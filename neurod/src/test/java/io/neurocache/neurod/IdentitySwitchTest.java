@@ -12,6 +12,7 @@ import io.neurocache.neurod.config.Identity;
 import io.neurocache.neurod.config.Identity.State;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.TestSettings;
+import io.neurocache.raft.store.Disk;
 import io.neurocache.raft.store.RaftStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,6 +162,26 @@ final class IdentitySwitchTest {
 
         assertTrue(RaftSettings.isAlone(start()));
         assertTrue(Files.exists(data.resolve(OLD_FILES.getFirst())));
+    }
+
+    @Test
+    void aSnapshotThatWasRestoredBesideTheDataReplacesItOnce() throws Exception {
+        fill();
+        giveJoinOption();
+        new Identity(State.JOINED, 3, "", PEERS, "", null).write(data);
+        RaftStorage.create(
+                Disk.real(), Files.createDirectories(data.resolve("restored/raft")), 1, 7);
+
+        Settings settings = start();
+        assertTrue(RaftSettings.isAlone(settings));
+        assertEquals(
+                List.of(1, 1), List.of(settings.id(), RaftStorage.nodeId(data.resolve("raft"))));
+        assertFalse(Files.exists(data.resolve("slab/slab.dat")));
+        assertTrue(Files.exists(data.resolve("secret")));
+
+        write("slab/slab.dat", "new");
+        start();
+        assertTrue(Files.exists(data.resolve("slab/slab.dat")));
     }
 
     @Test

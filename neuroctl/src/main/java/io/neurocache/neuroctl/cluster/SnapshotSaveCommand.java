@@ -43,7 +43,9 @@ public final class SnapshotSaveCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
         Saved saved = file == null ? new Saved(io.client().snapshot(), null, null) : save(file, io);
-        io.data(saved, List.of(String.valueOf(saved.index())));
+        if (!Path.of("/dev/stdout").equals(file)) {
+            io.data(saved, List.of(String.valueOf(saved.index())));
+        }
     }
 
     private Saved save(Path to, Io io) throws IOException {
