@@ -53,9 +53,20 @@ final class UncacheableKeys {
         return slots.getAcquire(at) == hash && slots.getAcquire(at + 1) - nowNanos > 0;
     }
 
-    private static int slot(long hash) {
+    /**
+     * Returns the slot that has a hash, or else the one of its two that is free or expires first.
+     */
+    private int slot(long hash) {
         // The last chars of a key hardly reach the high bits of FNV-1a.
-        return 2 * (int) (((hash * 0x9e37_79b9_7f4a_7c15L) >>> 48) & (SLOTS - 1));
+        int one = 2 * (int) (((hash * 0x9e37_79b9_7f4a_7c15L) >>> 48) & (SLOTS - 1));
+        int other = one ^ 2;
+        long first = slots.getAcquire(one);
+        long second = slots.getAcquire(other);
+        if (first == hash || second == hash) {
+            return first == hash ? one : other;
+        }
+        boolean isOlder = slots.getAcquire(one + 1) - slots.getAcquire(other + 1) < 0;
+        return first == 0 || (second != 0 && isOlder) ? one : other;
     }
 
     /** Returns the FNV-1a hash of the chars. Never 0, which marks an empty slot. */

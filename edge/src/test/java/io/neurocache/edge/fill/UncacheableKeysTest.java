@@ -37,7 +37,7 @@ class UncacheableKeysTest {
         IntStream.range(0, 1000).forEach(page -> keys.add("/page/" + page, 200, NOW));
         assertTrue(
                 IntStream.range(0, 1000).filter(page -> keys.contains("/page/" + page, NOW)).count()
-                        > 950);
+                        > 990);
     }
 
     @Test
