@@ -353,7 +353,10 @@ final class EdgeHandler implements ExchangeHandler {
             responses.text(exchange, 404, "No origin matches this path.");
             return;
         }
-        if (route == null || !RouteGate.hasRules(route)) {
+        if (route != null
+                && !active.permitsDestination(route, request, exchange.visitor().address())) {
+            responses.text(exchange, 403, "The Destination has stricter rules than this URL.");
+        } else if (route == null || !RouteGate.hasRules(route)) {
             serve(exchange, cacheRequest);
         } else {
             gate.enter(exchange, cacheRequest, () -> serve(exchange, cacheRequest));

@@ -105,6 +105,14 @@ public record AccessRules(
         return services.stream().flatMap(service -> service.copied().stream()).toList();
     }
 
+    /** Returns whether a client that passes other rules would pass these for another URL. */
+    boolean followFrom(AccessRules passed, InetAddress client) {
+        return permits(client)
+                && signatures.isEmpty()
+                && passed.users.containsAll(users)
+                && passed.services.containsAll(services);
+    }
+
     /** Returns whether the lists permit an address. */
     public boolean permits(InetAddress address) {
         for (int index = 0; index < allow.size(); index++) {

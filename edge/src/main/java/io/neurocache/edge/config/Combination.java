@@ -43,6 +43,9 @@ final class Combination {
     private final List<Matched> matched;
     private final List<String> identityFields;
 
+    /** The rule that responds with an error, whatever others say; null if there is none. */
+    private final @Nullable Matched refusal;
+
     /** The rule that names the origins; null if no rule does. */
     private final @Nullable Rule ofOrigin;
 
@@ -57,8 +60,28 @@ final class Combination {
     Combination(List<Matched> matched, List<String> identityFields) {
         this.identityFields = identityFields;
         this.matched = List.copyOf(matched);
+        this.refusal = findRefusal(matched);
         this.ofOrigin =
                 deciders(RouteKey.ORIGIN).stream().map(Matched::rule).findFirst().orElse(null);
+    }
+
+    /** An exception from such a rule opens something, so it needs a certain match. */
+    private static @Nullable Matched findRefusal(List<Matched> matched) {
+        for (Matched each : matched) {
+            if (each.rule.refuses()) {
+                return each;
+            }
+            if (each.match == Match.CERTAIN
+                    && (each.rule.lifts(RouteKey.RESPOND)
+                            || each.rule.keys().stream().anyMatch(RouteKey::isDestination))) {
+                break;
+            }
+        }
+        return null;
+    }
+
+    @Nullable Rule refusal() {
+        return refusal == null ? null : refusal.rule;
     }
 
     /** Returns the host in the conditions of the rule that names the origins, if it has one. */
@@ -195,6 +218,7 @@ final class Combination {
     private boolean sets(Matched each, RouteKey<?> key) {
         return each.rule.has(key)
                 && each.match.isAtLeast(each.rule.needs(key))
+                && (refusal == null || !key.isDestination() || each.equals(refusal))
                 && switch (key.scope()) {
                     case ANY -> true;
                     case OWN_ORIGIN -> !isForOtherOrigin(each.rule);

@@ -247,6 +247,11 @@ public final class Route {
         return restrictions;
     }
 
+    /** Returns the rule that responds with an error; null if there is none. */
+    @Nullable Rule refusal() {
+        return rules.refusal();
+    }
+
     /** Returns whether it has origins, a redirect or a fixed response. */
     public boolean hasDestination() {
         return !origins.isEmpty() || redirect() != null || find(RouteKey.RESPOND) != null;

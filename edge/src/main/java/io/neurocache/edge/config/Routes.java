@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,10 @@ public final class Routes {
 
     /** The routes are not known yet: only the node's own pages and API are served. */
     public static final Routes PENDING = new Routes(List.of());
+
+    private static final Conditions COPY_OR_MOVE = Conditions.ofMethods(List.of("COPY", "MOVE"));
+    private static final Pattern DESTINATION =
+            Pattern.compile("(?i)(?:https?://[^/\\\\?#\\t]++)?(/[^\\t]*+)");
 
     private final HostMap<Site> sites;
     private final List<AddressRange> trustedProxies;
@@ -243,6 +249,25 @@ public final class Routes {
      */
     public @Nullable Route match(String host, UrlPath path, RequestHead request) {
         return of(host).match(host, path, request);
+    }
+
+    /**
+     * Returns whether a client that may use a route may also write to the Destination of its
+     * request (RFC 4918 §10.3). Its host does not count, because some servers ignore it.
+     */
+    public boolean permitsDestination(Route route, RequestHead request, InetAddress client) {
+        if (!request.fields().contains("Destination")
+                || COPY_OR_MOVE.match("", request) == Match.NONE) {
+            return true;
+        }
+        List<String> urls = request.fields().all("Destination");
+        Matcher url = DESTINATION.matcher(urls.getFirst());
+        // What servers read in different ways meets every restriction, like a dot segment.
+        String target = urls.size() == 1 && url.matches() ? url.group(1) : "/../";
+        Route written = match(request.authority(), UrlPath.of(target), request);
+        return written != null
+                && written.refusal() == null
+                && written.access().followFrom(route.access(), client);
     }
 
     /** Returns whether a key or page may have an origin, whatever the request for it is. */

@@ -59,6 +59,7 @@ public final class Rule {
         this.restricts = keys().stream().anyMatch(key -> needs(key) == Match.POSSIBLE);
         this.opens =
                 has(RouteKey.REQUEST_HEADERS)
+                        || has(RouteKey.ORIGIN)
                         || keys().stream().anyMatch(key -> needs(key) == Match.CERTAIN);
     }
 
@@ -175,6 +176,11 @@ public final class Rule {
     public boolean hides(Rule later, RouteKey<?> key) {
         return values.keySet().stream()
                 .anyMatch(own -> key.equals(RouteKey.LIFT) ? later.lifts(own) : own.hides(key));
+    }
+
+    /** Returns whether it responds with an error. */
+    boolean refuses() {
+        return needs(RouteKey.RESPOND) == Match.POSSIBLE;
     }
 
     /** Returns whether it keeps later rules from setting a key. */

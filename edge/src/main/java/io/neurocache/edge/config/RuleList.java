@@ -122,8 +122,13 @@ final class RuleList {
                         target,
                         request.fields());
         Route direct = match(authority, UrlPath.of(target), rewritten, List.of());
-        return direct == null || direct.restrictions().isEmpty()
-                ? route
+        if (direct == null || direct.restrictions().isEmpty()) {
+            return route;
+        }
+        // The route is no exception from an error that is only for the new path.
+        Rule refusal = direct.refusal();
+        return refusal != null && refusal.match(authority, path, request) == Match.NONE
+                ? direct
                 : match(authority, path, request, direct.restrictions());
     }
 

@@ -21,6 +21,8 @@ public record SignedUrls(List<String> keys) {
     private static final Pattern END =
             Pattern.compile("[?&]expires=(\\d{1,12})&signature=(\\p{XDigit}{64})\\z");
 
+    private static final Conditions READ = Conditions.ofMethods(List.of("GET"));
+
     /** Checks a key. One signed URL is enough to guess a short one offline. */
     static String key(String text) {
         Check.argument(
@@ -35,7 +37,7 @@ public record SignedUrls(List<String> keys) {
     public boolean permit(RequestHead request, long nowMillis) {
         String target = request.target();
         Matcher end = END.matcher(target);
-        if (!request.isRead()
+        if (READ.match("", request) != Match.CERTAIN
                 || !isFound(end, target)
                 || Long.parseLong(end.group(1)) * 1000 <= nowMillis) {
             return false;

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.config;
 
 import io.neurocache.edge.address.AddressRange;
+import io.neurocache.edge.address.HostMap;
 import io.neurocache.edge.address.HostPort;
 import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.Listener;
@@ -69,6 +70,16 @@ public final class OriginsFile {
         List<Rule> routes = RuleReader.list(mapping, "origins", keys, each -> route(each, rules));
         if (configErrors.count() == before) {
             RuleReader.checkEffects(routes, mapping);
+        }
+        if (sites.sites().hosts().contains(HostMap.ANY)) {
+            routes.stream()
+                    .filter(rule -> !rule.conditions().host().isEmpty())
+                    .findFirst()
+                    .ifPresent(rule ->
+                            configErrors.add(
+                                    file + ":" + rule.source().line(),
+                                    "a route with a host is never used beside the site \"*\"; make"
+                                            + " it a site"));
         }
         if (file.equals(SHARED)) {
             sites.sites().values().forEach(site -> checkSockets(site.rules(), mapping));

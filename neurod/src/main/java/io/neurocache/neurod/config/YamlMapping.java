@@ -115,7 +115,8 @@ final class YamlMapping implements Mapping {
         }
         if (!known.isEmpty() && !known.contains(key)) {
             // Without a space after its colon, "name:secret" is a key.
-            String name = SECRET.contains(subject) ? key.split(":", 2)[0] : key;
+            String start = key.split(":", 2)[0];
+            String name = SECRET.contains(subject) || SECRET.contains(start) ? start : key;
             addAt(keyNode, "unknown key " + ConfigErrors.quoted(name) + Suggestion.of(key, known));
         } else if (values.containsKey(key)) {
             int firstLine = keys.getOrDefault(key, keyNode).getStartMark().getLine() + 1;

@@ -196,6 +196,64 @@ final class GateKeysTest {
         }
     }
 
+    @Test
+    void anExceptionFromAnErrorNeedsEveryReading() throws Exception {
+        try (VirtualEdge rig =
+                VirtualEdge.start(
+                        folder,
+                        read(
+                                "origins: [{ pattern: '**.css', origin: ORIGIN }, { pattern:"
+                                    + " '/old/**', origin: ORIGIN, rewrite: '/**' }, { pattern:"
+                                    + " '/.git/**', respond: 404 }, { pattern: '**', respond: 403"
+                                    + " }]"))) {
+            assertEquals(403, rig.get("/secret.php/a.css").statusCode());
+            assertEquals(403, rig.get("/secret;.css").statusCode());
+            assertEquals(404, rig.get("/old/.git/config").statusCode());
+            assertEquals(List.of(), origin.requests());
+            assertEquals(200, rig.get("/a%20b.css").statusCode());
+            assertEquals(200, rig.get("/old/a").statusCode());
+        }
+    }
+
+    // ---- Destination.
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "deny: 127.0.0.1",
+                "forward-auth: 'AUTH'",
+                "signed-urls: " + KEY,
+                "respond: 404",
+                "basic-auth: { a: $2y$04$abcdefghijklmnopqrstuuxXat57odQN9KtJ7jv7/euSZcGr1VWPq }"
+            })
+    void nothingIsCopiedToWhereTheClientMayNotWrite(String keys) throws Exception {
+        try (VirtualEdge rig = start("cache: on", "{ pattern: '/in/**', " + keys + " }")) {
+            for (String url :
+                    List.of(
+                            "/in/b",
+                            "https://other/%69n/b",
+                            "/x/../in/b",
+                            "in/b",
+                            "http://a\\in/b",
+                            "/i\tn/b",
+                            "/b\r\nDestination: /in/b")) {
+                assertEquals(403, status(rig.ask("COPY", "a", "/a", "Destination: " + url)), url);
+            }
+            assertEquals(
+                    403, status(rig.ask("POST", "a", "/a?_method=MOVE", "Destination: /in/b")));
+            assertEquals(List.of(), origin.requests());
+            assertEquals(200, status(rig.ask("MOVE", "a", "/a", "Destination: http://a/b")));
+        }
+    }
+
+    @Test
+    void whatIsLiftedForTheSourceHoldsForTheDestination() throws Exception {
+        try (VirtualEdge rig = start(COPYING, "{ pattern: '/open/**', lift: forward-auth }")) {
+            assertEquals(403, status(rig.ask("MOVE", "a", "/open/a", "Destination: /b")));
+            assertEquals(200, status(rig.ask("MOVE", "a", "/a", "Destination: /b", "Cookie: ann")));
+        }
+    }
+
     // ---- max-upload. UploadLimitIT has bodies without a length.
 
     @Test
@@ -400,6 +458,14 @@ final class GateKeysTest {
             }
             assertEquals(403, status(rig.ask("GET", "other.example", link)));
             assertEquals(403, status(rig.ask("DELETE", "files.example", link)));
+            assertEquals(
+                    403,
+                    status(
+                            rig.ask(
+                                    "GET",
+                                    "files.example",
+                                    link,
+                                    "X-HTTP-Method-Override: DELETE")));
             assertEquals(403, status(rig.ask("GET", "files.example", "/a.pdf", rig.expectPeer(0))));
             assertEquals(1, origin.requests().size());
         }
@@ -439,6 +505,19 @@ final class GateKeysTest {
     }
 
     @Test
+    void theDefaultSiteCannotHideTheRestrictionsOfAHost() {
+        String text =
+                "sites: [{ hosts: '*', origin: ORIGIN }]\n"
+                    + "origins: [{ pattern: '**', host: a.example, origin: ORIGIN, allow: 10.0.0.1"
+                    + " }]";
+
+        String error =
+                String.valueOf(assertThrows(ConfigException.class, () -> read(text)).getMessage());
+
+        assertTrue(error.contains("origins.yaml:2") && error.contains("make it a site"), error);
+    }
+
+    @Test
     void aSiteNeedsNoOriginToRespondAndTlsIsPreparedForAService() throws Exception {
         assertTrue(
                 read("sites: [{ hosts: a.example, respond: 204, forward-auth: 'https://sso.example'"
@@ -467,6 +546,7 @@ final class GateKeysTest {
                 "forward-auth: { url: 'http://sso', copy-headers: Host }|cannot change this field",
                 "forward-auth: { url: 'http://sso', copy-headers: 'X-*' }|the whole name",
                 "signed-urls: hunter2|16 characters or more",
+                "signed-urls:hunter2|unknown key",
                 "basic-auth: { a: $2y$15$abcdefghijklmnopqrstuuxXat57odQN9KtJ7jv7/euSZcGr1VWPq"
                         + " }|cost of 4 to 14"
             })
