@@ -64,9 +64,10 @@ enum Preset {
     NEXTJS(
             """
             request-headers:
-              { X-Middleware-Subrequest: "", X-Now-Route-Matches: "", X-Invoke-Status: "" }
+              { X-Middleware-Subrequest: "", X-Now-Route-Matches: "", X-Matched-Path: "",
+                X-Invoke-Status: "", X-Invoke-Path: "", X-Invoke-Query: "", X-Invoke-Error: "" }
             routes:
-              - { path: "**/_next/static/**", cache: on }
+              - { path: "_next/static/**", cache: on }
               - { header: Cookie, cache: off }
               - { header: X-Middleware-Prefetch, cache: off }
             """);

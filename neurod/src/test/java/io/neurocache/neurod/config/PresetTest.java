@@ -222,6 +222,9 @@ class PresetTest {
             assertNull(site.get("/p").received("RSC"));
             assertFalse(site.get("/p?_rsc=b", "RSC: 1", "Next-Router-Prefetch: 1").isHit());
             site.store("/_next/static/chunks/a.js", "Cookie: session=1");
+            site.get("/members/_next/static/a", "Cookie: session=1");
+            assertFalse(
+                    site.get("/members/_next/static/a", "Cookie: x=1").isHit(), "a catch-all page");
         }
     }
 
@@ -230,6 +233,8 @@ class PresetTest {
         "X-Middleware-Prefetch, true",
         "X-Middleware-Subrequest, false",
         "X-Now-Route-Matches, false",
+        "X-Invoke-Path, false",
+        "X-Matched-Path, false",
         "X-Invoke-Status, false"
     })
     void theInternalFieldsOfNextjsDoNotChangeWhatOthersGet(String name, boolean passes)
