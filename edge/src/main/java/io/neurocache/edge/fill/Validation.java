@@ -1,6 +1,7 @@
 package io.neurocache.edge.fill;
 
 import io.neurocache.edge.coherence.TagHashes;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -75,14 +76,16 @@ final class Validation implements AutoCloseable {
     }
 
     /**
-     * Handles a 304. If it identifies another response, removes the stored one and returns null:
-     * the object must be fetched again, without these validators.
+     * Handles a 304. If it identifies another response or one for a single client, removes the
+     * stored one and returns null: the object must be fetched again, without these validators.
      */
     @Nullable Validated notModified(ResponseHead notModified, ResponseTimes responseTimes) {
         ResponseHead stored = stored();
         // The body is the old one, so its old tags still describe it.
         purgeGuard.setTags(TagHashes.of(notModified.fields(), purgeGuard.tags()));
+        Route route = request.client().route();
         if (!Freshening.validates(notModified, stored)
+                || (route != null && route.isForOneClient(notModified.fields()))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
             slab().remove(stale.handle());
             return null;

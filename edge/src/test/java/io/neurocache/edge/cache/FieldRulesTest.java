@@ -110,6 +110,27 @@ class FieldRulesTest {
     }
 
     @Test
+    void aResponseThatBeginsToVaryByTheAddressIsRemoved() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) ->
+                        with.send(
+                                (request.field("If-None-Match") == null
+                                                ? "HTTP/1.1 200 OK\r\nCache-Control: max-age=0"
+                                                : "HTTP/1.1 304 X\r\nCache-Control: max-age=60"
+                                                        + "\r\nVary: X-A")
+                                        + "\r\nETag: \"e\"\r\nContent-Length: 0\r\n\r\n"));
+        try (FakeOrigin changing = FakeOrigin.inMemory(script)) {
+            Rule rule =
+                    Rules.of(Glob.of("**"), List.of(changing.address()))
+                            .with(RouteKey.REQUEST_HEADERS, Map.of("X-A", "$remote_addr"));
+            rig = VirtualEdge.start(folder, new Routes(List.of(rule)));
+            body("GET", "/p");
+            body("GET", "/p");
+            assertEquals(3, changing.requests().size());
+        }
+    }
+
+    @Test
     void anAddedValueJoinsThatOfTheClient() throws Exception {
         start(RouteKey.REQUEST_HEADERS, Map.of("+X-A", "edge", "+Cookie", "b=2"));
 
