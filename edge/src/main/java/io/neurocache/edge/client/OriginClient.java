@@ -28,7 +28,7 @@ public interface OriginClient {
             Caller caller,
             OriginListener listener);
 
-    /** Returns whether recent calls to all addresses of a group failed. */
+    /** Returns whether all servers of a group are down. A failed request alone does not show it. */
     boolean isFailing(OriginGroup group);
 
     /** Returns whether a group has max-requests, or an address of it recently had for another. */

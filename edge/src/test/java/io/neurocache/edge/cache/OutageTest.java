@@ -33,7 +33,33 @@ class OutageTest {
     private static final String HEAD =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nAge: 9\r\nETag: \"e\"\r\n";
 
+    private static final Duration UNTIL_CHECKED = Duration.ofSeconds(6);
+
     @TempDir Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/dropped", "/slow"})
+    void aRequestThatFailsMakesNobodyElseGetStaleResponses(String path) throws Exception {
+        AtomicInteger version = new AtomicInteger();
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    switch (request.target()) {
+                        case "/dropped" -> with.reset();
+                        case "/slow" -> with.awaitEnd();
+                        default -> with.send(HEAD + "Content-Length: 1\r\n\r\n" + version.get());
+                    }
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            Call failing = rig.begin(path);
+            rig.pass(Duration.ofSeconds(1));
+            assertEquals("0", body(rig, "/a"));
+            version.set(1);
+            assertTrue(failing.get().statusCode() >= 502);
+            assertEquals(502, rig.get("/dropped").statusCode());
+            assertEquals("1", body(rig, "/a"));
+        }
+    }
 
     @Test
     void staleResponsesAreServedAtOnceDuringAnOutage() throws Exception {
@@ -61,6 +87,7 @@ class OutageTest {
             rig.get("/a");
             rig.get("/b");
             assertEquals(502, rig.get("/gone").statusCode());
+            rig.pass(UNTIL_CHECKED);
             // The origin sends nothing, but no client waits for it.
             Instant before = rig.now();
             assertEquals("old", body(rig, "/a"));
@@ -80,6 +107,7 @@ class OutageTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.reset()));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             assertEquals(502, rig.get("/a").statusCode());
+            rig.pass(UNTIL_CHECKED);
             int requests = origin.requests().size();
             rig.edge().prefetch(List.of("b", "c"));
             rig.settle();

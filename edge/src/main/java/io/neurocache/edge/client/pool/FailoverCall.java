@@ -209,8 +209,20 @@ final class FailoverCall extends PooledCall {
                 && server.hasRespondedSince(nanoTime() - ALIVE_NANOS)) {
             suspect();
         } else {
-            server.failed(failedAttempt.detail(), nanoTime());
+            server.failed(failedAttempt.detail(), isOfRequest(failedAttempt), nanoTime());
         }
+    }
+
+    /**
+     * Returns whether a server that works for others could fail like this. Filters and crashing
+     * workers drop single requests. The check of a wildcard site has no name for its handshake.
+     */
+    private boolean isOfRequest(FailedAttempt failedAttempt) {
+        return failedAttempt.requestSent()
+                ? !isProbe()
+                        && (failedAttempt.kind() == Kind.CLOSED
+                                || server.hasRespondedSince(startNanos))
+                : failedAttempt.detail().startsWith(TcpConnector.TLS_ERROR);
     }
 
     /** Returns whether the server may just have no certificate for the client's host. */

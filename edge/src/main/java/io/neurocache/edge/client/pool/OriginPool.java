@@ -187,9 +187,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     public boolean isFailing(OriginGroup group) {
         for (OriginAddress address : group.addresses()) {
             Origin origin = origins.get(new Use(address, group.site(), group.healthPath()));
-            if (origin == null
-                    || origin.servers().stream()
-                            .anyMatch(server -> server.backoff.failures() == 0)) {
+            if (origin == null || origin.servers().stream().anyMatch(server -> !server.isDown())) {
                 return false;
             }
         }

@@ -28,6 +28,7 @@ final class OriginServer {
     private final AtomicBoolean isBeingChecked = new AtomicBoolean();
     private volatile @Nullable Outage ofCalls;
     private volatile @Nullable Outage ofChecks;
+    private volatile boolean isDown;
 
     /** When the last response head arrived, by {@link PooledCall#nanoTime}; at first long ago. */
     private volatile long respondedNanos = Long.MIN_VALUE / 2;
@@ -42,6 +43,7 @@ final class OriginServer {
     void responded(long nowNanos) {
         respondedNanos = nowNanos;
         if (ofCalls != null || backoff.failures() > 0) {
+            isDown = false;
             backoff.succeeded();
             ofCalls = null;
             origin.reportOutage();
@@ -52,9 +54,21 @@ final class OriginServer {
         return respondedNanos - nanos > 0;
     }
 
-    /** Records a call without a response. */
-    void failed(String reason, long nowNanos) {
+    /** Returns whether it has failed since its last response, in a way that no client causes. */
+    boolean isDown() {
+        return isDown;
+    }
+
+    /**
+     * Records a call without a response.
+     *
+     * @param isOfRequest whether the request may be the cause
+     */
+    void failed(String reason, boolean isOfRequest, long nowNanos) {
         backoff.failed(nowNanos);
+        if (!isOfRequest) {
+            isDown = true;
+        }
         if (ofCalls == null) {
             ofCalls = origin.outageBegan(this, reason);
             origin.reportOutage();

@@ -104,12 +104,12 @@ class OriginServersIT {
         List<OriginServer> all = resolve(group, "127.0.0.1", "127.0.0.2", "127.0.0.3").servers();
         all.get(0).checked("its health path responds with 500");
         all.get(0).responded(0);
-        all.get(1).failed("refused", 2);
-        all.get(2).failed("refused", 1);
+        all.get(1).failed("refused", false, 2);
+        all.get(2).failed("refused", false, 1);
         assertTrue(all.get(2).rank(3) < all.get(1).rank(3));
         assertTrue(all.get(1).rank(3) < all.get(0).rank(3));
         assertFalse(rig.pool().isFailing(group), "one of them responds");
-        all.get(0).failed("refused", 3);
+        all.get(0).failed("refused", false, 3);
         assertTrue(rig.pool().isFailing(group));
     }
 

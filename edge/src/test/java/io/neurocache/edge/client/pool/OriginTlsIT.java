@@ -181,6 +181,17 @@ class OriginTlsIT {
     }
 
     @Test
+    void aHostThatIsNoServerNameDoesNotTakeOutAWildcardSite() throws Exception {
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(certificate("*.shop.example"))) {
+            OriginGroup group = group(origin, TlsSettings.DEFAULT, "*.shop.example");
+            assertEquals(
+                    Kind.UNREACHABLE, get(rig, group, "a".repeat(64) + ".shop.example").kind());
+            assertFalse(rig.pool().isFailing(group));
+        }
+    }
+
+    @Test
     void aNameThatOnlyTheClientHasChosenDoesNotIdentifyTheOrigin() throws Exception {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = presenting(certificate("evil.example"))) {
