@@ -72,6 +72,7 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
                             + " unix:/PATH");
         }
         String rest = url.substring(schemeEnd + "://".length());
+        Check.argument(!rest.startsWith(UNIX + "/"), "a socket has no scheme: unix:/run/app.sock");
         requireAuthorityAndPath(rest);
         if (rest.endsWith("/")) {
             rest = rest.substring(0, rest.length() - 1);

@@ -139,6 +139,9 @@ public record FieldChanges(List<String> names, Fields added) {
                 "must be NAME: VALUE to set a field, +NAME: VALUE to add one, or NAME: \"\" to"
                         + " remove it");
         Template.variables(value).forEach(RequestValues::check);
+        Check.argument(
+                !name.equalsIgnoreCase("Host"),
+                "a route cannot change this field; see preserve-host");
         if (!Tokens.isToken(name)
                 || HopByHop.isHopByHop(name)
                 || FIXED.contains(Tokens.lower(name))) {
@@ -167,6 +170,17 @@ public record FieldChanges(List<String> names, Fields added) {
             }
         });
         return new FieldChanges(names, lines.build());
+    }
+
+    /** Returns the lines without variables. */
+    Fields constants() {
+        Fields.Builder lines = Fields.builder();
+        added.forEach((name, text) -> {
+            if (Template.variables(text).isEmpty()) {
+                lines.add(name, Template.literal(text));
+            }
+        });
+        return lines.build();
     }
 
     /** Returns the variables of the lines with some names. */

@@ -106,6 +106,7 @@ public final class Route {
                                 ? host + pattern
                                 : host + "/" + pattern);
         series = hasDestination() ? numbers.applyAsInt(name) : 0;
+        requestFields = rules.requestFields();
         originGroup =
                 origins.isEmpty()
                         ? null
@@ -131,7 +132,6 @@ public final class Route {
                         get(RouteKey.IGNORE_QUERY),
                         get(RouteKey.SORT_QUERY),
                         get(RouteKey.SHARE_HOSTS));
-        requestFields = rules.requestFields();
         cookieFilter = rules.cookieFilter();
         this.rules = rules;
         personalVariables =
@@ -165,6 +165,7 @@ public final class Route {
         return new OriginSite(
                 hosts,
                 Objects.requireNonNullElse(find(RouteKey.HEALTH_HOST), first),
+                requestFields.constants(),
                 get(RouteKey.ORIGIN_TLS));
     }
 

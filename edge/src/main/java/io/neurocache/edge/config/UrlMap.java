@@ -38,6 +38,7 @@ public record UrlMap(Route route, String authority, String base) {
             Pattern.compile("(?i)^([\\d.]++[;,\\s]++(?:url\\s*+=\\s*+)?+['\"]?+)([^'\"]*+)");
     private static final Pattern COOKIE_SCOPE =
             Pattern.compile("(?i)(;\\s*+(?:path|domain)\\s*+=)([^;]*+)");
+    private static final Pattern LINK = Pattern.compile("((?:^|,)\\s*+<)([^<>]*+)");
     private static final Pattern RESOURCE_TAG = Pattern.compile("(<)([^<>]*+)");
 
     /** Returns the map for a request; null if there is no route, or if it maps nothing. */
@@ -98,16 +99,22 @@ public record UrlMap(Route route, String authority, String base) {
     }
 
     /**
-     * Maps Location, Content-Location, Refresh, and the Path and Domain of cookies.
+     * Maps Location, Content-Location, Refresh, Link, and the Path and Domain of cookies.
      *
      * @param request as the origin got it, but without the origin's path
      */
     public Fields toPublic(Fields response, OriginAddress origin, RequestHead request) {
-        return mapped(
-                response,
-                url -> publicUrl(url, origin, request),
-                path -> cookiePath(path, origin),
-                origin.host());
+        UnaryOperator<String> urls = url -> publicUrl(url, origin, request);
+        Fields own = mapped(response, urls, path -> cookiePath(path, origin), origin.host());
+        if (!own.contains("Link")) {
+            return own;
+        }
+        // Not in toVisitor: a canonical link is the same under all hosts.
+        BinaryOperator<String> link = (start, url) -> start + urls.apply(url);
+        Fields.Builder all = Fields.builder(own.count());
+        own.forEach((name, value) ->
+                all.add(name, name.equalsIgnoreCase("Link") ? replaced(LINK, value, link) : value));
+        return all.build();
     }
 
     private String publicUrl(String url, OriginAddress origin, RequestHead request) {
@@ -131,8 +138,10 @@ public record UrlMap(Route route, String authority, String base) {
             path = isPublic(target, origin) ? null : publicPath(target, origin);
             path = path == null ? target : path;
         } else {
-            keepsScheme = isHttps && (isSamePage || !origin.tls());
-            path = isSame(host, origin.authority()) ? publicPath(target, origin) : null;
+            OriginAddress named =
+                    isSame(host, origin.authority()) ? origin : sibling(host, target, request);
+            keepsScheme = isHttps && (isSamePage || !(named == null ? origin : named).tls());
+            path = named == null ? null : publicPath(target, named);
         }
         if (path == null) {
             return url;
@@ -140,6 +149,18 @@ public record UrlMap(Route route, String authority, String base) {
         return authority.isEmpty()
                 ? relative(path)
                 : (keepsScheme ? scheme : request.scheme() + ":") + "//" + authority + path;
+    }
+
+    /**
+     * Returns the route's origin that a URL names. Not for the requested page itself: the server
+     * then sends the client to a mirror, and the mapped redirect would be a loop.
+     */
+    private @Nullable OriginAddress sibling(String host, String target, RequestHead request) {
+        return route.origins().stream()
+                .filter(each -> isSame(host, each.authority()))
+                .filter(each -> !target.equals(each.path() + request.target()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Servers such as nginx combine the host of the request with their own port. */

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
@@ -44,12 +45,18 @@ class OriginHealthTest {
                 }));
     }
 
-    private VirtualEdge edge(FakeOrigin first, FakeOrigin second) throws IOException {
-        Rule rule =
-                Rules.of(Glob.of("**"), List.of(first.address(), second.address()))
-                        .with(RouteKey.BALANCE, Balance.FIRST)
-                        .with(RouteKey.CACHE, false);
+    private static Rule rule(FakeOrigin first, FakeOrigin second) {
+        return Rules.of(Glob.of("**"), List.of(first.address(), second.address()))
+                .with(RouteKey.BALANCE, Balance.FIRST)
+                .with(RouteKey.CACHE, false);
+    }
+
+    private VirtualEdge edge(Rule rule) throws IOException {
         return VirtualEdge.start(folder, new Routes(List.of(rule)));
+    }
+
+    private VirtualEdge edge(FakeOrigin first, FakeOrigin second) throws IOException {
+        return edge(rule(first, second));
     }
 
     private static String post(VirtualEdge rig, String path) throws IOException {
@@ -79,6 +86,74 @@ class OriginHealthTest {
             rig.pass(Duration.ofSeconds(6));
             assertEquals("a", post(rig, "/"));
             assertNull(rig.originStats(a.address()).outage());
+        }
+    }
+
+    @Test
+    void aHealthPathDoesNotKeepAServerWithoutItsApplicationIn() throws Exception {
+        AtomicInteger status = new AtomicInteger(503);
+        AtomicInteger pingOfB = new AtomicInteger(200);
+        try (FakeOrigin a = server("a", request -> isPing(request) ? 200 : status.get());
+                FakeOrigin b = server("b", request -> isPing(request) ? pingOfB.get() : 200);
+                VirtualEdge rig = edge(rule(a, b).with(RouteKey.HEALTH, "/ping"))) {
+            assertEquals("a", post(rig, "/"));
+            rig.pass(Duration.ofSeconds(11));
+            assertEquals("b", post(rig, "/"));
+
+            pingOfB.set(500);
+            rig.pass(Duration.ofSeconds(6));
+            assertEquals("a", post(rig, "/"), "the operator's check counts more");
+
+            pingOfB.set(200);
+            status.set(200);
+            rig.pass(Duration.ofSeconds(6));
+            assertEquals("a", post(rig, "/"));
+            assertNull(rig.originStats(a.address()).outage());
+        }
+    }
+
+    private static boolean isPing(Conversation.Request request) {
+        return request.target().equals("/ping");
+    }
+
+    @Test
+    void healthChecksHaveTheConstantFieldsOfTheRoute() throws Exception {
+        Map<String, String> fields = Map.of("X-Key", "a$$b", "X-Client", "$remote_addr");
+        try (FakeOrigin a =
+                        server("a", request -> "a$b".equals(request.field("X-Key")) ? 200 : 403);
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig =
+                        edge(
+                                rule(a, b)
+                                        .with(RouteKey.HEALTH, "/ping")
+                                        .with(RouteKey.REQUEST_HEADERS, fields))) {
+            assertEquals("a", post(rig, "/"));
+            rig.pass(Duration.ofSeconds(6));
+            assertEquals("/ping", a.requests().getLast().target());
+            assertNull(a.requests().getLast().field("X-Client"));
+            assertEquals("a", post(rig, "/"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSlowGetRunsOnceOnAServerWithoutOtherRequests(boolean isCached) throws Exception {
+        FakeOrigin.Script slow =
+                FakeOrigin.each((request, with) -> {
+                    if (request.method().equals("GET")) {
+                        with.pause(Duration.ofSeconds(100));
+                    }
+                    with.send("HTTP/1.1 204 X\r\n\r\n");
+                });
+        try (FakeOrigin a = FakeOrigin.inMemory(slow);
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(rule(a, b).with(RouteKey.CACHE, isCached))) {
+            var report = rig.begin("/report");
+            rig.pass(Duration.ofSeconds(100));
+            assertEquals(204, report.get().statusCode());
+            assertEquals(0, count(b, "GET"));
+            rig.pass(Duration.ofSeconds(100));
+            assertEquals(3, count(a, "HEAD"), "the checks end with the request");
         }
     }
 

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.testing.Rules;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,8 @@ final class UrlMapTest {
     private static UrlMap map(String origin, @Nullable String rewrite, String authority) {
         String[] paths = rewrite == null ? new String[] {"**"} : rewrite.split(" ", -1);
         Glob path = Glob.of(paths[0]);
-        Rule rule = Rules.of(path, List.of(OriginAddress.parse(origin)));
+        Rule rule =
+                Rules.of(path, Stream.of(origin.split(" ", -1)).map(OriginAddress::parse).toList());
         if (rewrite != null) {
             rule = rule.with(RouteKey.REWRITE, UrlChange.of(path, paths[1]));
         }
@@ -82,6 +84,11 @@ final class UrlMapTest {
                 "http://app/base||content-location|http://app/base/a.json|https://shop/a.json",
                 "http://app/base||Refresh|5; URL='/base/$1'|5; URL='/$1'",
                 "http://app/base||Refresh|5|=",
+                "http://app/base||Link|</base/a>; t=\"</base>\", <http://app/base/b>|</a>;"
+                    + " t=\"</base>\", <https://shop/b>",
+                "http://app/base||Link|<https://other/base/a>; rel=canonical|=",
+                "http://app http://b:81/x||Location|http://b:81/x/login|https://shop/login",
+                "http://app http://b:81/x||Location|http://b:81/x/page|=",
                 "http://app/base|/api/** /v2/**|Location|https://shop/base/v2/a|https://shop/api/a",
                 "http://app|/café/** /**|Location|/login|/caf%C3%A9/login",
                 "http://app|/git/** /**|Location|/git/login|=",

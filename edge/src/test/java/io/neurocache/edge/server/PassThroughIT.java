@@ -122,6 +122,7 @@ class PassThroughIT {
             List.of(
                     "Content-Location: ORIGIN/a",
                     "Keep-Alive: timeout=9",
+                    "Link: <ORIGIN/a>",
                     "Location: ORIGIN/a",
                     "NeuroCache-Peer: a",
                     "Proxy-Authenticate: a",

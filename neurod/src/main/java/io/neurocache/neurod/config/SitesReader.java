@@ -70,6 +70,13 @@ final class SitesReader {
 
     private void readShortForm(YamlMapping mapping) {
         for (String key : mapping.names()) {
+            if (mapping.isMapping(key)) {
+                mapping.addAtKey(
+                        key,
+                        "a site with settings is an entry of a list: - { hosts: HOST, origin: URL"
+                            + " }");
+                continue;
+            }
             List<OriginAddress> origins =
                     mapping.atMost(
                             key, RouteKey.MAX_ORIGINS, mapping.strings(key, OriginAddress::parse));

@@ -57,6 +57,19 @@ final class SitesReaderTest {
 
     @TempDir Path directory;
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{ origin: 'http://a' }|is an entry of a list",
+                "http://unix:/run/a.sock|a socket has no scheme"
+            })
+    void theHabitsOfOtherServersGetAHint(String site, String hint) {
+        String text = "sites:\n  a.example: " + site;
+        String error = String.valueOf(assertThrows(Exception.class, () -> read(text)).getMessage());
+        assertTrue(error.contains(hint), error);
+    }
+
     private Path write(String text) throws IOException {
         return Files.writeString(directory.resolve("origins.yaml"), text);
     }
@@ -308,7 +321,7 @@ final class SitesReaderTest {
         assertEquals(site, match(read(text), "a.example", "").originGroup().site());
 
         OriginSite other = match(read(text), "a.example", "b").originGroup().site();
-        assertEquals(new OriginSite(site.hosts(), "", TlsSettings.DEFAULT), other);
+        assertEquals(new OriginSite(site.hosts(), "", Fields.EMPTY, TlsSettings.DEFAULT), other);
 
         Files.delete(directory.resolve("hosts/edge.example.pem"));
         TestCertificates.in(directory).ofHost("edge.example");
@@ -609,6 +622,7 @@ final class SitesReaderTest {
                 "headers: { Content-Length: 1 }|Content-Length \"1\": a route cannot change this"
                         + " field",
                 "headers: { Connection: close }|a route cannot change this field",
+                "request-headers: { Host: b.example }|see preserve-host",
                 "headers: { X-A: $nope }|unknown variable; write $$ for a dollar sign, or use"
                         + " $args,",
                 "request-headers: { X-A: [a, $1] }|unknown variable",

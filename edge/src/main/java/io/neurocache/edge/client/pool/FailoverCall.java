@@ -20,6 +20,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ final class FailoverCall extends PooledCall {
 
     /** When the call turned to the address. */
     private long startNanos;
+
+    /** Checks the server while the response is late; null unless another server could be next. */
+    private @Nullable Future<?> watch;
 
     /** Where a call goes, and on which pool and event loop. The call takes the list of servers. */
     record Target(OriginPool pool, EventLoop loop, OriginGroup group, List<OriginServer> servers) {}
@@ -132,6 +136,41 @@ final class FailoverCall extends PooledCall {
         return serverName;
     }
 
+    /** Without other requests, only a check distinguishes a slow request from a silent server. */
+    @Override
+    void connected(OriginExchange found) {
+        stopWatching();
+        if (mayTryNext() && !caller().isPrefetch()) {
+            long period = silenceNanos();
+            watch =
+                    loop().scheduleAtFixedRate(
+                                    this::checkIfQuiet,
+                                    period * 2 / 3,
+                                    period,
+                                    TimeUnit.NANOSECONDS);
+        }
+        super.connected(found);
+    }
+
+    private void checkIfQuiet() {
+        if (isOver()) {
+            stopWatching();
+        } else if (!server.hasRespondedSince(nanoTime() - silenceNanos() / 12)) {
+            pool.check(
+                    loop(),
+                    server,
+                    group.healthPath().isEmpty() ? server.root : server.path,
+                    group);
+        }
+    }
+
+    private void stopWatching() {
+        if (watch != null) {
+            watch.cancel(false);
+            watch = null;
+        }
+    }
+
     OriginSite site() {
         return group.site();
     }
@@ -163,10 +202,20 @@ final class FailoverCall extends PooledCall {
 
     @Override
     ResponseHead responded(ResponseHead response) {
+        stopWatching();
         server.responded(nanoTime());
         if (!isProbe()) {
             stats().responded(nanoTime() - startNanos);
         }
+        return toPublic(response);
+    }
+
+    @Override
+    void interim(ResponseHead interim) {
+        super.interim(toPublic(interim));
+    }
+
+    private ResponseHead toPublic(ResponseHead response) {
         UrlMap urls = caller().urls();
         return urls == null
                 ? response
@@ -233,6 +282,7 @@ final class FailoverCall extends PooledCall {
 
     @Override
     void attemptEnded(OriginStats.Result result) {
+        stopWatching();
         if (!isProbe()) {
             stats().ended(result);
         }

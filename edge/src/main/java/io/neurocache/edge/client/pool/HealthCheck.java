@@ -9,8 +9,8 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 
 /**
- * A request of the edge's own to one server: for the health path, or else {@code HEAD /}. No client
- * has a part in it, so its status can take the server out.
+ * A request of the edge's own to one server: for the health path, or {@code HEAD /}. No client has
+ * a part in it, so its status can take the server out.
  */
 final class HealthCheck implements OriginListener {
     /** Distinguishes checks from client requests in the origin's log. */
@@ -22,13 +22,15 @@ final class HealthCheck implements OriginListener {
 
     private final OriginServer server;
     private final OriginGroup group;
+    private final OriginServer.Check kind;
     private final boolean hasPath;
     private int status;
 
-    HealthCheck(OriginServer server, OriginGroup group) {
+    HealthCheck(OriginServer server, OriginServer.Check kind, OriginGroup group) {
+        this.kind = kind;
         this.server = server;
         this.group = group;
-        this.hasPath = !group.healthPath().isEmpty();
+        this.hasPath = kind.equals(server.path);
     }
 
     /** Returns whether a status says that a server has no application to pass requests to. */
@@ -43,7 +45,8 @@ final class HealthCheck implements OriginListener {
                 server.origin.address.tls() ? "https" : "http",
                 host,
                 hasPath ? group.healthPath() : "/",
-                host.isEmpty() ? SENDER : FOR_SITE);
+                (host.isEmpty() ? SENDER : FOR_SITE)
+                        .toBuilder().setAll(group.site().healthFields()).build());
     }
 
     @Override
@@ -63,16 +66,16 @@ final class HealthCheck implements OriginListener {
                         ? status >= 400
                         : isUnavailable(status) && server.origin.hasAlternatives(group);
         String what = hasPath ? "its health path" : "HEAD /";
-        server.checked(isError ? what + " responds with " + status : null);
+        kind.end(isError ? what + " responds with " + status : null);
     }
 
     @Override
     public void failed(OriginFailure failure) {
         if (failure.kind() == OriginFailure.Kind.OVERLOADED) {
             // Says nothing about the server: clients can fill its queue.
-            server.endCheck();
+            kind.cancel();
         } else {
-            server.checked(hasPath ? failure.detail() : null);
+            kind.end(hasPath ? failure.detail() : null);
         }
     }
 }

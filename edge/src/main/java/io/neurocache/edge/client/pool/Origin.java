@@ -101,8 +101,12 @@ final class Origin {
     void maintain(EventLoop loop) {
         resolve(loop);
         for (OriginServer server : servers) {
-            if (server.outage() != null || !group.healthPath().isEmpty()) {
-                pool.check(loop, server, group);
+            boolean hasPath = !group.healthPath().isEmpty();
+            if (hasPath) {
+                pool.check(loop, server, server.path, group);
+            }
+            if (hasPath ? server.root.hasFailed() : server.outage() != null) {
+                pool.check(loop, server, server.root, group);
             }
         }
     }
@@ -112,7 +116,12 @@ final class Origin {
         long now = loop.ticker().nanoTime();
         long last = suspectedNanos.get();
         if (now - last >= PAUSE_NANOS && suspectedNanos.compareAndSet(last, now)) {
-            servers.forEach(server -> pool.check(loop, server, by));
+            for (OriginServer server : servers) {
+                if (!by.healthPath().isEmpty()) {
+                    pool.check(loop, server, server.path, by);
+                }
+                pool.check(loop, server, server.root, by);
+            }
         }
     }
 

@@ -131,10 +131,10 @@ public final class OriginPool implements OriginClient, AutoCloseable {
         return servers;
     }
 
-    /** Starts a health check, unless the server has one in progress. */
-    void check(EventLoop loop, OriginServer server, OriginGroup group) {
-        if (server.startCheck()) {
-            HealthCheck check = new HealthCheck(server, group);
+    /** Starts a health check, unless the server has one of that kind in progress. */
+    void check(EventLoop loop, OriginServer server, OriginServer.Check kind, OriginGroup group) {
+        if (kind.start()) {
+            HealthCheck check = new HealthCheck(server, kind, group);
             var target =
                     new FailoverCall.Target(this, loop, group, new ArrayList<>(List.of(server)));
             FailoverCall call = new FailoverCall(target, check.request(), 0, Caller.EDGE, check);

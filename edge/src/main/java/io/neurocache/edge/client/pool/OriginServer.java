@@ -25,9 +25,13 @@ final class OriginServer {
     /** The calls in progress. */
     final AtomicInteger active = new AtomicInteger();
 
-    private final AtomicBoolean isBeingChecked = new AtomicBoolean();
+    /** The check of the health path. */
+    final Check path = new Check();
+
+    /** {@code HEAD /}. A web server may serve the health path while its application is gone. */
+    final Check root = new Check();
+
     private volatile @Nullable Outage ofCalls;
-    private volatile @Nullable Outage ofChecks;
     private volatile boolean isDown;
 
     /** When the last response head arrived, by {@link PooledCall#nanoTime}; at first long ago. */
@@ -75,32 +79,45 @@ final class OriginServer {
         }
     }
 
-    /** Returns whether the caller may start a health check. It must then end it. */
-    boolean startCheck() {
-        return isBeingChecked.compareAndSet(false, true);
-    }
+    /** One kind of health check, and its last result. */
+    final class Check {
+        private final AtomicBoolean isRunning = new AtomicBoolean();
+        private volatile @Nullable Outage outage;
 
-    /** Records the end of a health check, with its error if it has failed. */
-    void checked(@Nullable String error) {
-        if ((error == null) != (ofChecks == null)) {
-            ofChecks = error == null ? null : origin.outageBegan(this, error);
-            origin.reportOutage();
+        /** Returns whether the caller may start it. It must then end it. */
+        boolean start() {
+            return isRunning.compareAndSet(false, true);
         }
-        endCheck();
-    }
 
-    void endCheck() {
-        isBeingChecked.set(false);
+        /** Ends it with a result: the error if it has failed. */
+        void end(@Nullable String error) {
+            if ((error == null) == hasFailed()) {
+                outage = error == null ? null : origin.outageBegan(OriginServer.this, error);
+                origin.reportOutage();
+            }
+            cancel();
+        }
+
+        void cancel() {
+            isRunning.set(false);
+        }
+
+        boolean hasFailed() {
+            return outage != null;
+        }
     }
 
     @Nullable Outage outage() {
         Outage outage = ofCalls;
-        return outage == null ? ofChecks : outage;
+        outage = outage == null ? path.outage : outage;
+        return outage == null ? root.outage : outage;
     }
 
     /** Returns 0 if it is healthy. Others are tried in ascending order. */
     long rank(long nowNanos) {
-        return backoff.leftNanos(nowNanos) + (ofChecks == null ? 0 : Long.MAX_VALUE / 2);
+        return backoff.leftNanos(nowNanos)
+                + (path.hasFailed() ? Long.MAX_VALUE / 2 : 0)
+                + (root.hasFailed() ? Long.MAX_VALUE / 4 : 0);
     }
 
     /** Returns its first IP address; the same on all nodes. */

@@ -9,6 +9,7 @@ import io.neurocache.edge.address.OriginAddress;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.OriginSite;
 import io.neurocache.edge.config.TlsSettings;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -102,7 +103,7 @@ class OriginServersIT {
     void serversWithAPenaltyComeBeforeThoseThatFailTheirChecks() {
         OriginGroup group = OriginRig.group(OriginAddress.parse("http://" + NAME));
         List<OriginServer> all = resolve(group, "127.0.0.1", "127.0.0.2", "127.0.0.3").servers();
-        all.get(0).checked("its health path responds with 500");
+        all.get(0).path.end("its health path responds with 500");
         all.get(0).responded(0);
         all.get(1).failed("refused", false, 2);
         all.get(2).failed("refused", false, 1);
@@ -124,14 +125,14 @@ class OriginServersIT {
             OriginServer good = checked(origin, "good.example");
             OriginServer bad = checked(origin, "bad.example");
             OriginRig.await("a failed check", () -> bad.outage() != null);
-            OriginRig.await("the other check", good::startCheck);
+            OriginRig.await("the other check", good.path::start);
             assertNull(good.outage());
             assertEquals("https", origin.requests().getFirst().field("X-Forwarded-Proto"));
         }
     }
 
     private OriginServer checked(FakeOrigin origin, String host) {
-        OriginSite site = new OriginSite(List.of(host), host, TlsSettings.DEFAULT);
+        OriginSite site = new OriginSite(List.of(host), host, Fields.EMPTY, TlsSettings.DEFAULT);
         OriginGroup group = OriginRig.group(site, "/ping", origin.address());
         OriginServer server = rig.server(group, origin.address());
         rig.loop().submit(() -> server.origin.maintain(rig.loop())).syncUninterruptibly();
