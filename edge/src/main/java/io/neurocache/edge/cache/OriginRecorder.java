@@ -54,6 +54,7 @@ final class OriginRecorder {
      * Records a response that is not stored.
      *
      * @param reason why; null if the request bypassed the cache
+     * @param isBypass whether the request itself kept the cache from being used
      * @return why it may not be stored; null if it could have been
      */
     Storability.@Nullable Reason passed(
@@ -61,10 +62,14 @@ final class OriginRecorder {
             CacheRequest cacheRequest,
             ResponseHead response,
             Storability.@Nullable Reason reason,
+            boolean isBypass,
             String upstream,
             long sinceNanos) {
         Storability.Reason known =
                 reason == null ? reasonOf(exchange, cacheRequest, response) : reason;
+        if (known == null && isBypass) {
+            known = Storability.Reason.BYPASSED;
+        }
         if (known != null) {
             Fields request =
                     cacheRequest.storePolicy().keyFields().removeFrom(cacheRequest.head().fields());
@@ -101,7 +106,7 @@ final class OriginRecorder {
     /** Returns whether a reason also holds for other requests for the URL. */
     private static boolean isTypical(CacheRequest cacheRequest, Storability.Reason reason) {
         return switch (reason) {
-            case METHOD, REQUEST_BODY, PARTIAL, ONE_REQUEST, REQUEST_NO_STORE -> false;
+            case METHOD, REQUEST_BODY, BYPASSED, PARTIAL, ONE_REQUEST, REQUEST_NO_STORE -> false;
             case CACHE_OFF -> {
                 Route route = cacheRequest.route();
                 yield route == null || !route.isConditional();

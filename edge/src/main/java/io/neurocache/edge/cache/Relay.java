@@ -259,7 +259,13 @@ final class Relay implements OriginListener {
         exchange.describe(Outcome.PASS, upstream);
         Storability.Reason why =
                 cache.recorder.passed(
-                        exchange, request, fromOrigin, notStored, upstream, startNanos);
+                        exchange,
+                        request,
+                        fromOrigin,
+                        notStored,
+                        reason == CacheStatus.Reason.REQUEST,
+                        upstream,
+                        startNanos);
         if (reason == CacheStatus.Reason.URI_MISS && request.head().method().equals("GET")) {
             cache.fills
                     .privateKeys()

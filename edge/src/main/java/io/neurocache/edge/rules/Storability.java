@@ -47,6 +47,8 @@ public final class Storability {
         METHOD("method", ""),
         /** The request has a body, which may select the response. */
         REQUEST_BODY("request-body", ""),
+        /** Something else about the request made it bypass the cache. */
+        BYPASSED("bypassed", ""),
         /** It is an interim response, or the connection changes to another protocol. */
         INTERIM("interim", "Upgrade"),
         /** It is a 206. */

@@ -4,6 +4,7 @@ import io.neurocache.edge.config.Redirect;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.RouteKey;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.insight.OriginResponse;
 import io.neurocache.edge.insight.StoredCopy;
@@ -172,7 +173,7 @@ record Diagnosis(
                             "Ignore the parameters that do not change the page:",
                             "ignore-query: [" + String.join(", ", tracking) + "]"));
         }
-        String vary = personal(copy.fields());
+        String vary = personal(copy.fields(), report.route());
         if (!vary.isEmpty()) {
             return new Diagnosis(
                     Verdict.NOT_CACHED,
@@ -310,14 +311,18 @@ record Diagnosis(
                         "If visitors may see a page that is a minute old, let the origin say so:"));
     }
 
-    /** Returns the fields in Vary that differ between most visitors. */
-    private static String personal(Fields fields) {
+    /** Returns the fields in Vary that differ between most visitors, unless the key has them. */
+    private static String personal(Fields fields, @Nullable Route route) {
+        Fields chosen =
+                route == null
+                        ? Fields.EMPTY
+                        : route.storePolicy().keyFields().addToVary(Fields.EMPTY);
         String vary = fields.first("Vary");
         List<String> names = vary == null ? List.of() : List.of(vary.split("[, ]+"));
         return String.join(
                 ", ",
                 names.stream()
-                        .filter(name -> !name.isEmpty())
+                        .filter(name -> !name.isEmpty() && !Tokens.has(chosen, "Vary", name))
                         .filter(name -> !HARMLESS_VARY.contains(name.toLowerCase(Locale.ROOT)))
                         .toList());
     }

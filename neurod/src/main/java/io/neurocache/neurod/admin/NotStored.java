@@ -63,7 +63,13 @@ final class NotStored {
     private static Decider decider(Storability.Reason reason) {
         return switch (reason) {
             case CACHE_OFF -> Decider.ROUTE;
-            case METHOD, REQUEST_BODY, REQUEST_NO_STORE, AUTHORIZATION, CREDENTIAL, SELECTOR ->
+            case METHOD,
+                    REQUEST_BODY,
+                    BYPASSED,
+                    REQUEST_NO_STORE,
+                    AUTHORIZATION,
+                    CREDENTIAL,
+                    SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, NOT_ADMITTED -> Decider.CACHE;
             case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
@@ -77,6 +83,10 @@ final class NotStored {
             case CACHE_OFF -> "A rule that applies has \"cache: off\".";
             case METHOD -> "The last request was not a GET. Only responses to GET are stored.";
             case REQUEST_BODY -> "The last request had a body, which may select the response.";
+            case BYPASSED ->
+                    "The last request bypassed the cache. It had a value that request-headers"
+                        + " passes to the origin, a user's name from a trusted proxy, a login of"
+                        + " its connection, an upgrade, or raw bytes in its URL.";
             case INTERIM -> "The connection changes to another protocol, such as WebSocket.";
             case PARTIAL -> "The origin sent only a part, although the whole was requested.";
             case ONE_REQUEST -> "The response only fits the request that it was sent for.";
@@ -132,6 +142,10 @@ final class NotStored {
                                     + " on\". Leave it for pages that differ between visitors.");
             case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM ->
                     Change.of("Nothing has to change: other requests are not affected.");
+            case BYPASSED ->
+                    Change.of(
+                            "To cache by a field or cookie, use key-headers or key-cookies instead"
+                                + " of $http_ or $cookie_ in request-headers.");
             case TAGS ->
                     Change.of("Let the origin send fewer or shorter tags, for example hashes.");
             case PARTIAL -> Change.of("Let the origin send 206 only to requests with Range.");
@@ -308,8 +322,12 @@ final class NotStored {
                                                 + " 401.")
                         + " No visitor that it admits has requested the page through this node.",
                 Change.of(
-                        "To admit a visitor, compare the address in the access log with allow and"
-                                + " deny of the route. Behind a proxy, set trusted-proxies."));
+                        !access.services().isEmpty()
+                                ? "If visitors get 502 or 504, the node's log says why the service"
+                                      + " fails."
+                                : "To admit a visitor, compare the address in the access log with"
+                                      + " allow and deny of the route. Behind a proxy, set"
+                                      + " trusted-proxies."));
     }
 
     /** Quotes a URL for a shell. */

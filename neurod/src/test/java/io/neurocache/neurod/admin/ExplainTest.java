@@ -173,6 +173,7 @@ class ExplainTest {
                             "Vary",
                             "200\r\nVary: Accept-Encoding, User-Agent\r\n" + FRESH,
                             "Vary: Accept-Encoding"),
+                    new Case("bypassed", "", List.of("X-Device", "secret"), "200\r\n" + FRESH, ""),
                     Case.of("respond", "", "200", ""),
                     Case.of("forward-auth", "", "200", ""),
                     Case.of("redirect", "", "200", ""));
@@ -206,6 +207,8 @@ class ExplainTest {
                   - { pattern: "ttl/**", origin: ADDRESS, default-ttl: 10m }
                   - { pattern: "old/**", redirect: "https://example.com/new" }
                   - { pattern: respond, respond: 204 }
+                  - { pattern: bypassed, request-headers: { X-Kind: $http_x_device } }
+                  - { pattern: keyed, key-headers: X-Device, key-cookies: lang }
                   - { pattern: forward-auth, forward-auth: { url: ADDRESS, copy-headers: X-User } }
                   - { pattern: "**", origin: ADDRESS }
                 """
@@ -256,6 +259,17 @@ class ExplainTest {
                 String json = explain(rig, origins, "/credential");
                 assertTrue(json.contains("had an unknown cookie"), json);
                 assertTrue(json.contains("pass-cookies: none"), json);
+            }
+        }
+    }
+
+    @Test
+    void variantsThatTheOperatorHasChosenCountAsCached() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get("/keyed");
+                assertEquals("max-age", code(explain(rig, origins, "/keyed")));
             }
         }
     }
@@ -356,7 +370,7 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
                 String file = folder.resolve("origins.yaml").toString();
-                for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 7).entrySet()) {
+                for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 9).entrySet()) {
                     String json = explain(rig, origins, each.getKey());
                     String line = "\"file\":\"" + file + "\",\"line\":" + each.getValue();
                     assertTrue(json.contains(line), json);
