@@ -85,7 +85,7 @@ final class UrlMapTest {
                 "http://app/base||Refresh|5; URL='/base/$1'|5; URL='/$1'",
                 "http://app/base||Refresh|5|=",
                 "http://app/base||Link|</base/a>; t=\"</base>\", <http://app/base/b>|</a>;"
-                    + " t=\"</base>\", <https://shop/b>",
+                        + " t=\"</base>\", <https://shop/b>",
                 "http://app/base||Link|<https://other/base/a>; rel=canonical|=",
                 "http://app http://b:81/x||Location|http://b:81/x/login|https://shop/login",
                 "http://app http://b:81/x||Location|http://b:81/x/page|=",

@@ -145,7 +145,7 @@ final class NotStored {
             case BYPASSED ->
                     Change.of(
                             "To cache by a field or cookie, use key-headers or key-cookies instead"
-                                + " of $http_ or $cookie_ in request-headers.");
+                                    + " of $http_ or $cookie_ in request-headers.");
             case TAGS ->
                     Change.of("Let the origin send fewer or shorter tags, for example hashes.");
             case PARTIAL -> Change.of("Let the origin send 206 only to requests with Range.");
@@ -324,10 +324,10 @@ final class NotStored {
                 Change.of(
                         !access.services().isEmpty()
                                 ? "If visitors get 502 or 504, the node's log says why the service"
-                                      + " fails."
+                                        + " fails."
                                 : "To admit a visitor, compare the address in the access log with"
-                                      + " allow and deny of the route. Behind a proxy, set"
-                                      + " trusted-proxies."));
+                                        + " allow and deny of the route. Behind a proxy, set"
+                                        + " trusted-proxies."));
     }
 
     /** Quotes a URL for a shell. */

@@ -74,7 +74,7 @@ final class SitesReader {
                 mapping.addAtKey(
                         key,
                         "a site with settings is an entry of a list: - { hosts: HOST, origin: URL"
-                            + " }");
+                                + " }");
                 continue;
             }
             List<OriginAddress> origins =
