@@ -25,6 +25,8 @@ class HeapTrimTest {
 
     @Test
     void releasesWhatWasInUseDuringTheLastFullCollection() {
+        System.gc();
+        long ofOtherTests = HeapTrim.liveBytes();
         HeapTrim heapTrim = new HeapTrim();
         List<byte[]> inUse = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
@@ -35,7 +37,7 @@ class HeapTrimTest {
         inUse.clear();
         heapTrim.trimIfIdle();
         heapTrim.trimIfIdle();
-        assertTrue(HeapTrim.liveBytes() < 100 * MIB, "there was no collection");
+        assertTrue(HeapTrim.liveBytes() < ofOtherTests + 50 * MIB, "there was no collection");
     }
 
     @Test
