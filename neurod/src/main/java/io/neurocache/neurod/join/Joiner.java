@@ -259,7 +259,7 @@ public final class Joiner implements AutoCloseable {
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
         boolean isLost = raft.status().leader() == HardState.NONE || cluster.isRemoved();
         if (isAlone && settings.join().name() != null) {
-            giveWayToOtherCluster();
+            reportOtherCluster();
         } else if (!isAlone && (isLost || !members.equals(knownMembers))) {
             announce();
             knownMembers = members;
@@ -268,30 +268,20 @@ public final class Joiner implements AutoCloseable {
     }
 
     /**
-     * A node that has run before it got {@code --join} is a cluster of its own. Of two such nodes,
-     * only one gives way, so that the other can be joined meanwhile.
+     * A node that has run before it got {@code --join} is a cluster of its own. So is a restored
+     * one, and only an operator knows which data counts.
      */
-    private void giveWayToOtherCluster() throws IOException {
-        long own = raft.status().clusterId();
-        for (Map.Entry<Long, Endpoint> other : clustersAt(addresses()).entrySet()) {
-            try (RaftClient client = clientOf(other.getValue())) {
-                if (other.getKey() == own
-                        || (other.getKey() < own && client.members().size() == 1)) {
-                    continue;
-                }
-            }
-            String loss = loss(true);
-            if (!loss.isEmpty()) {
-                throw new IOException(
-                        "%s is in another cluster, and this node would lose its %s; empty its data directory"
-                                .formatted(other.getValue(), loss));
-            }
-            LOG.info(
-                    "{} is in another cluster; deleting this node's data to join it",
-                    other.getValue());
-            update(Identity::waiting);
-            return;
+    private void reportOtherCluster() throws IOException {
+        Map<Long, Endpoint> others = clustersAt(addresses());
+        others.remove(raft.status().clusterId());
+        String problem =
+                others.isEmpty()
+                        ? ""
+                        : others.values() + " and this node are in different clusters";
+        if (!problem.isEmpty() && !problem.equals(lastProblem)) {
+            LOG.warn("{}; empty the data directories of one of them", problem);
         }
+        lastProblem = problem;
     }
 
     /** Returns one address for each cluster that responds, by the cluster's id. */

@@ -164,21 +164,17 @@ class JoinSlowIT {
     }
 
     @Test
-    void nodesThatRanAloneBeforeTheyGotTheJoinOptionBecomeOneCluster() throws Exception {
+    void nodesThatRanAloneBeforeTheyGotTheJoinOptionWarnAndKeepTheirData() throws Exception {
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 cache\n127.0.0.2 cache\n");
         Files.writeString(folder.resolve("secret"), "s".repeat(32));
         List<NeurodProcess> alone = List.of(host("127.0.0.1"), host("127.0.0.2"));
         alone.forEach(JoinSlowIT::awaitStartAndStop);
         int port = FreePorts.next();
 
-        NeurodProcess first = pod("127.0.0.1", port);
-        NeurodProcess second = pod("127.0.0.2", port);
-        first.await(
-                () -> (first.log() + second.log()).contains("joined a cluster as n2"),
-                "one joins the other");
-        awaitHealthy(first);
-        awaitHealthy(second);
-        assertEquals(2, members("", "127.0.0.1", port).size());
+        for (NeurodProcess node : List.of(pod("127.0.0.1", port), pod("127.0.0.2", port))) {
+            node.await(() -> node.log().contains("are in different clusters"), "it warns");
+            assertFalse(node.log().contains("deleting"), node::log);
+        }
     }
 
     private static void awaitStartAndStop(NeurodProcess node) {
