@@ -1,51 +1,110 @@
 package io.neurocache.edge.upstream;
 
+import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.coherence.NameHashes;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.tls.PeerKey;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The edges of the cluster. Selects the one that fetches an object from its origin for all of them
- * by rendezvous hashing: each edge has a weight for each key, and the highest wins. So a membership
- * change only affects the keys of edges that join or leave.
+ * The edges of the cluster. In each zone, a key has an owner by weighted rendezvous hashing: each
+ * edge has a score for each key, and the highest wins. So a membership change only affects the keys
+ * of edges that join or leave.
  *
  * @param self the id of this edge
  * @param others the edges that objects may be fetched from
  * @param keys those of all edges that may send requests, which includes drained ones
  * @param clusterId the ID that all edges of the cluster share; 0 if it is unknown
  * @param drained the edges that are out of service. They only get requests for uploads
+ * @param place that of this edge, as the others know it; its weight is 0 while it is out of service
  */
 public record PeerSet(
-        int self, List<Peer> others, Set<KeyFingerprint> keys, long clusterId, List<Peer> drained) {
+        int self,
+        List<Peer> others,
+        Set<KeyFingerprint> keys,
+        long clusterId,
+        List<Peer> drained,
+        Place place,
+        Shields shields) {
     /** A set without peers. */
     public static final PeerSet ALONE = new PeerSet(1, List.of());
+
+    /**
+     * Where an edge is, and how much it stores.
+     *
+     * @param weight its share of the keys of its zone is in proportion to this
+     */
+    public record Place(String zone, long weight) {
+        /** That of all edges if nothing else is known. */
+        public static final Place DEFAULT = new Place("", 1);
+
+        public Place {
+            Check.argument(weight >= 0, "weight must not be negative");
+        }
+    }
+
+    /** Selects the zone that asks an origin for all others. Called for each miss, on any thread. */
+    public interface Shields {
+        /** Each zone asks the origins itself. */
+        Shields NONE = _ -> null;
+
+        /** Returns the shield zone of a route that has origins; null if it has none. */
+        @Nullable String zoneOf(Route route);
+    }
 
     /**
      * A peer.
      *
      * @param member its id in the cluster
      */
-    public record Peer(int member, PeerAddress address) {}
+    public record Peer(int member, PeerAddress address, Place place) {
+        /** Creates a peer in the default place. */
+        public Peer(int member, PeerAddress address) {
+            this(member, address, Place.DEFAULT);
+        }
+    }
 
     /** Creates a set of edges that are all in service, in a cluster whose ID is unknown. */
-    public PeerSet(int self, List<Peer> others) {
+    public PeerSet(int self, List<Peer> edges) {
         this(
                 self,
-                others,
-                others.stream()
+                edges,
+                edges.stream()
                         .flatMap(peer -> peer.address().accepted().stream())
                         .collect(Collectors.toSet()),
                 0,
                 List.of());
+    }
+
+    /** Creates a set without shields. This edge has the place that it has in the list, if any. */
+    public PeerSet(
+            int self,
+            List<Peer> edges,
+            Set<KeyFingerprint> keys,
+            long clusterId,
+            List<Peer> drained) {
+        this(
+                self,
+                edges,
+                keys,
+                clusterId,
+                drained,
+                edges.stream()
+                        .filter(peer -> peer.member() == self)
+                        .map(Peer::place)
+                        .findAny()
+                        .orElse(Place.DEFAULT),
+                Shields.NONE);
     }
 
     public PeerSet {
@@ -59,13 +118,16 @@ public record PeerSet(
         return Stream.concat(others.stream(), drained.stream()).toList();
     }
 
-    /** Returns the other edges in service, the one with the highest weight for a key first. */
-    List<Peer> ranked(String key) {
+    /**
+     * Returns some of the other edges in service, the one with the highest score for a key first.
+     */
+    List<Peer> ranked(String key, Predicate<Peer> wanted) {
         long name = NameHashes.key(key);
         return others.stream()
-                .sorted(
-                        Comparator.comparingLong((Peer peer) -> weight(name, peer.member()))
-                                .reversed())
+                .filter(wanted)
+                .map(peer -> Map.entry(score(name, peer.member(), peer.place()), peer))
+                .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
+                .map(Map.Entry::getValue)
                 .toList();
     }
 
@@ -75,33 +137,33 @@ public record PeerSet(
     }
 
     /**
-     * Returns the edges that should fetch an object rather than this one, highest weight first.
-     * Empty if this edge should fetch it.
+     * Returns the edges of this zone that own a key rather than this one, highest score first.
+     * Empty if this edge is the owner.
      *
      * @param usable selects the edges to consider
      */
     public List<Peer> ahead(String key, Predicate<Peer> usable) {
         long name = NameHashes.key(key);
-        long own = weight(name, self);
-        List<Peer> ahead = new ArrayList<>(2);
-        for (Peer each : others) {
-            if (isAhead(weight(name, each.member()), each.member(), own) && usable.test(each)) {
-                ahead.add(each);
-            }
-        }
-        ahead.sort(Comparator.comparingLong((Peer peer) -> weight(name, peer.member())).reversed());
-        return ahead;
+        double own = score(name, self, place);
+        return ranked(
+                key,
+                peer ->
+                        isNear(peer)
+                                && score(name, peer.member(), peer.place()) > own
+                                && usable.test(peer));
     }
 
-    private boolean isAhead(long weight, int member, long own) {
-        return weight > own || (weight == own && member < self);
+    /** Returns whether a peer is in the zone of this edge. */
+    boolean isNear(Peer peer) {
+        return peer.place().zone().equals(place.zone());
     }
 
     /**
-     * Computes the weight of a member for a key with the finalizer of SplitMix64, in which every
-     * input bit affects every output bit with a probability of one half.
+     * Computes the score of a member for a key by the logarithmic method (Schindelhauer and
+     * Schomaker, Weighted Distributed Hash Tables). StrictMath has the same result on all nodes.
      */
-    private static long weight(long name, int member) {
-        return Hashes.mix(name + member * 0x9e3779b97f4a7c15L);
+    private static double score(long name, int member, Place place) {
+        long hash = Hashes.mix(name + member * 0x9e3779b97f4a7c15L);
+        return place.weight() / -StrictMath.log(((hash >>> 12) + 0.5) * 0x1p-52);
     }
 }

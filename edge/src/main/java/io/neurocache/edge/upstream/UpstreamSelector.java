@@ -158,7 +158,7 @@ public final class UpstreamSelector {
      * Returns the edges in service, in the order in which they should get the copy of an upload.
      */
     public List<Peer> rankedPeers(String key) {
-        return peerSet.ranked(key);
+        return peerSet.ranked(key, _ -> true);
     }
 
     /** Returns the edge of a member, drained or not; null if it is this one or unknown. */
