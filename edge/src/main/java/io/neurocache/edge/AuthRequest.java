@@ -58,7 +58,7 @@ final class AuthRequest implements OriginListener {
         String key = CacheKey.ofPage(exchange.visitor().scheme(), request.authority(), "/");
         // As for a shared response: without the client's claims, its conditions and its body.
         ClientRequest client = new ClientRequest(request, key, "/", null, exchange.visitor());
-        Fields.Builder fields = upstreams.requests().shared(client, null).fields().toBuilder();
+        Fields.Builder fields = upstreams.requests().shared(client).fields().toBuilder();
         fields.set("X-Forwarded-Method", request.method()).set("X-Forwarded-Uri", request.target());
         copy(request.fields(), "Proxy-Authorization", fields);
         RequestHead head =

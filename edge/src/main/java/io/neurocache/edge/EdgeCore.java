@@ -146,6 +146,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules = new KeyRuleFile(Path.of(storage.slab().file() + ".keys"));
         SyntheticResponses responses = new SyntheticResponses(clock);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
+        store.limitCopies(upstreams::isOwnedByPeer);
         gate = new RouteGate(responses, upstreams, environment);
 
         compressor = new Compressor(context, objects);

@@ -78,7 +78,8 @@ final class RouteGate implements AutoCloseable {
      */
     void enter(Exchange exchange, CacheRequest cacheRequest, Runnable next) {
         Route route = cacheRequest.route();
-        if (route == null) {
+        // A peer has applied the rules, and sends neither password nor signature.
+        if (route == null || (cacheRequest.isFromEqualPeer() && !route.origins().isEmpty())) {
             next.run();
             return;
         }
@@ -92,20 +93,19 @@ final class RouteGate implements AutoCloseable {
                         : next;
         admit(
                 exchange,
-                cacheRequest,
                 route,
                 () -> askServices(exchange, cacheRequest, route.access().services(), serve));
     }
 
     /** Checks whether the client may use the route, and continues if it may. */
-    private void admit(Exchange exchange, CacheRequest cacheRequest, Route route, Runnable next) {
+    private void admit(Exchange exchange, Route route, Runnable next) {
         AccessRules access = route.access();
         InetAddress client = exchange.visitor().address();
         if (!access.permits(client)) {
             responses.text(exchange, 403, "This address may not use the page.");
             return;
         }
-        long wait = cacheRequest.isFromEqualPeer() ? 0 : waitNanos(access.rateLimits(), client);
+        long wait = waitNanos(access.rateLimits(), client);
         if (wait > 0) {
             long seconds = Duration.ofNanos(wait).plusMillis(999).toSeconds();
             responses.text(

@@ -20,6 +20,7 @@ import io.neurocache.edge.rules.ReusePolicy;
 import io.neurocache.edge.rules.StaleIfError;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
+import io.neurocache.edge.upstream.FetchPath.Hop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -189,10 +190,15 @@ public record CacheRequest(
                 client(visitor),
                 route == null ? null : group(),
                 routeIdentity(),
-                peer != null || invalidator.isUnsettled(key),
+                invalidator.isUnsettled(key) ? Hop.ORIGIN : firstHop(),
                 storePolicy(),
                 reusePolicy(directives),
                 fillTimeout());
+    }
+
+    /** Returns the hop after the one that the request has made. */
+    private Hop firstHop() {
+        return peer == null ? Hop.OWNER : peer.isForShield() ? Hop.PREVIOUS_OWNER : Hop.SHIELD;
     }
 
     /**

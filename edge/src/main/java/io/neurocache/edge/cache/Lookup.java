@@ -193,6 +193,13 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
                 decision = HitDecision.SERVE_STALE;
             }
             decision = decision.forPeer(source, directives.onlyIfCached());
+            if (decision == HitDecision.VALIDATE
+                    && decideDuringOutage() == HitDecision.SERVE_STALE) {
+                // The peer need not wait for that: it may reach the origin, or serve its own copy.
+                release(handle);
+                cache.responses.text(exchange, 502, "The origin has failed.");
+                return;
+            }
         } else if (decision == HitDecision.VALIDATE
                 && reuse == Reuse.STALE
                 && isGoodForCrawler(head, now)) {
@@ -654,9 +661,11 @@ final class Lookup implements WaitingRequest, Exchange.Listener, Supplier<Select
         finish(() -> {
             cache.recorder.fetched(request, result);
             filledVary = result.vary();
+            // A peer learns whether the origin was asked.
+            boolean isCached = request.peer() != null && result.source().isPeerCache();
             respond(
                     result.response(),
-                    result.status(),
+                    isCached ? new CacheStatus.Hit(0, "") : result.status(),
                     result.outcome(),
                     result.source().address());
         });

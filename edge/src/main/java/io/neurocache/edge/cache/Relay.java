@@ -29,6 +29,7 @@ import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.CompressionRules;
 import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.StorePolicy;
+import io.neurocache.edge.upstream.UpstreamCall;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -304,7 +305,11 @@ final class Relay implements OriginListener {
 
     /** Returns the head for a peer, which adds {@code Cache-Status} for its client itself. */
     private ResponseHead forPeer(ResponseHead fromOrigin) {
-        PeerResponseInfo info = PeerResponseInfo.relayedBy(cache.upstreams.self());
+        int self = cache.upstreams.self();
+        // A copy from the next edge keeps its index and its checksum.
+        PeerResponseInfo next = call instanceof UpstreamCall fetch ? fetch.peerInfo() : null;
+        PeerResponseInfo info =
+                next == null ? PeerResponseInfo.relayedBy(self) : next.passedOnBy(self);
         Fields.Builder fields = HopByHop.endToEnd(fromOrigin.fields()).toBuilder();
         fields.set(PeerRequestInfo.NAME, info.fieldValue());
         return new ResponseHead(fromOrigin.status(), fields.build());

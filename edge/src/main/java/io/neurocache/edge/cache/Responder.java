@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.BodySender.BodyPart;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.exchange.Exchange;
+import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -20,6 +21,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
@@ -105,6 +107,10 @@ final class Responder {
 
     private void send(long now) {
         RequestHead request = exchange.request();
+        if (cacheRequest.peer() != null && isAtPeer()) {
+            headOnly(304, selected.head().fields());
+            return;
+        }
         if (Conditional.isConditional(request.fields()) && respondToPrecondition(now)) {
             return;
         }
@@ -118,6 +124,19 @@ final class Responder {
             case ByteRanges.Multi multi -> multi(multi);
             case ByteRanges.Unsatisfiable() -> unsatisfiable();
         }
+    }
+
+    /** Returns whether the peer that has sent the request has the same body. */
+    private boolean isAtPeer() {
+        CopyVersion theirs = CopyVersion.of(exchange.request().fields());
+        OptionalInt checksum = selected.body().checksum();
+        return theirs != null
+                && checksum.isPresent()
+                && theirs.equals(
+                        CopyVersion.of(
+                                selected.head().response(),
+                                selected.length(),
+                                checksum.getAsInt()));
     }
 
     private boolean respondToPrecondition(long now) {

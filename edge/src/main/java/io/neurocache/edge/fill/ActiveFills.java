@@ -26,6 +26,7 @@ import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.UpstreamSelector;
 import io.neurocache.slab.Slab;
 import java.util.Objects;
@@ -179,22 +180,24 @@ public final class ActiveFills {
             own.start(request);
             return;
         }
+        FillRequest toFetch = request.toFetch();
         // Before the lookup: a fill that a purge has superseded is then recognized as such.
+
         Cluster cluster = shared.cluster();
         long seenIndex = cluster.appliedIndex();
-        boolean mayJoin =
-                cluster.isLeased(seenIndex) || request.toFetch().mayReuse(cluster, seenIndex);
+        boolean mayJoin = cluster.isLeased(seenIndex) || toFetch.mayReuse(cluster, seenIndex);
         Joined joined =
                 joinOrCreate(
                         key,
                         // A visitor waits for one prefetch at most.
                         request.hasWaitedForPrefetch(),
+                        toFetch.firstHop(),
                         () ->
                                 isStoredMeanwhile(request)
                                         ? null
                                         : newFill(
                                                 key,
-                                                request.toFetch(),
+                                                toFetch,
                                                 request.eventLoop(),
                                                 request.stale()));
         Fill fill = joined.fill();
@@ -264,7 +267,7 @@ public final class ActiveFills {
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)
-                        : joinOrCreate(key, !request.isPrefetch(), newFill);
+                        : joinOrCreate(key, !request.isPrefetch(), request.firstHop(), newFill);
         Fill fill = Objects.requireNonNull(joined.fill(), "a refresh always has a fill");
         fill.whenClosed(() -> whenClosed.accept(joined.isNew() ? fill.outcome() : Outcome.HIT));
         if (joined.isNew()) {
@@ -290,12 +293,13 @@ public final class ActiveFills {
      * Finds the running fill for a key, or adds one if none is running or it is superseded.
      *
      * @param needsVisitor whether a prefetch is replaced like a superseded fill
+     * @param firstHop a fill that has not reached it is replaced, too
      * @param newFill returns null if none is needed
      */
     private Joined joinOrCreate(
-            String key, boolean needsVisitor, Supplier<@Nullable Fill> newFill) {
+            String key, boolean needsVisitor, Hop firstHop, Supplier<@Nullable Fill> newFill) {
         @Nullable Fill found = joinable.get(key);
-        if (found != null && found.isJoinable(needsVisitor)) {
+        if (found != null && found.isJoinable(needsVisitor, firstHop)) {
             return new Joined(found, false);
         }
         @Nullable Fill[] replaced = {null};
@@ -304,7 +308,7 @@ public final class ActiveFills {
                 joinable.compute(
                         key,
                         (_, other) -> {
-                            if (other != null && other.isJoinable(needsVisitor)) {
+                            if (other != null && other.isJoinable(needsVisitor, firstHop)) {
                                 return other;
                             }
                             replaced[0] = other;

@@ -15,7 +15,6 @@ import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CacheStatus;
 import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.ResponseTimes;
@@ -26,6 +25,8 @@ import io.neurocache.edge.store.ObjectWriter;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.upstream.FetchPath;
+import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.FetchRequest;
 import io.neurocache.edge.upstream.UpstreamCall;
 import io.neurocache.slab.Slab;
@@ -101,6 +102,8 @@ final class Fill implements OriginListener {
 
     /** The validation of a stale response; null if nothing usable is stored. */
     private final @Nullable Validation validation;
+
+    private final FetchPath path;
 
     private final List<Runnable> whenClosed = new ArrayList<>(1);
     private State state = State.AWAITING_HEAD;
@@ -185,6 +188,27 @@ final class Fill implements OriginListener {
                 stale != null && mayValidate(stale)
                         ? new Validation(shared, request, purgeGuard, number, stale)
                         : null;
+        this.path =
+                shared.upstreams()
+                        .path(
+                                request.client(),
+                                usesPeers() ? request.firstHop() : Hop.ORIGIN,
+                                validation == null ? null : validation.stored());
+    }
+
+    /**
+     * Returns whether peers are asked. Without a lease they are probably out of reach. An edge that
+     * serves stale responses because an origin has failed only learns from the origin that it is
+     * back.
+     */
+    private boolean usesPeers() {
+        Cluster cluster = shared.cluster();
+        OriginGroup origins = request.origins();
+        return !fillKey.isEmpty()
+                && cluster.isLeased(cluster.appliedIndex())
+                && (validation == null
+                        || origins == null
+                        || !shared.upstreams().origins().isFailing(origins));
     }
 
     /**
@@ -209,9 +233,12 @@ final class Fill implements OriginListener {
      * a PUT. Safe from any thread.
      *
      * @param needsVisitor whether a prefetch does not qualify
+     * @param firstHop that of the request
      */
-    boolean isJoinable(boolean needsVisitor) {
-        return purgeGuard.isCurrent() && !(needsVisitor && request.isPrefetch());
+    boolean isJoinable(boolean needsVisitor, Hop firstHop) {
+        return purgeGuard.isCurrent()
+                && path.hasReached(firstHop)
+                && !(needsVisitor && request.isPrefetch());
     }
 
     /** Sends the request. Called once, before anything else on the fill's event loop. */
@@ -240,14 +267,7 @@ final class Fill implements OriginListener {
                     mayWaitLonger && origins != null
                             ? origins.responseTimeout()
                             : request.timeout());
-            ResponseHead stored = validation == null ? null : validation.stored();
-            // Without a lease, peers are probably out of reach. Only uploads need them.
-            Cluster cluster = shared.cluster();
-            boolean usesPeers =
-                    !fillKey.isEmpty()
-                            && (cluster.isLeased(cluster.appliedIndex())
-                                    || !CacheKey.isPage(request.key()));
-            FetchRequest fetch = request.toFetch(shared.upstreams().requests(), stored, usesPeers);
+            FetchRequest fetch = request.toFetch(shared.upstreams().requests(), path, validation);
             call = shared.upstreams().fetch(loop, fetch, this);
             isSent = true;
         } finally {
@@ -457,7 +477,10 @@ final class Fill implements OriginListener {
             store(head, upload, StoredHead.Provenance.UPLOAD, bodyLength);
         } else if (head.status() == 304 && stale != null) {
             reportForwarded(true);
-            try (Validation.Validated validated = stale.notModified(head, responseTimes)) {
+            try (Validation.Validated validated =
+                    peer != null && peer.checksum().isPresent()
+                            ? stale.sameAsPeer(head, responseTimes)
+                            : stale.notModified(head, responseTimes)) {
                 close(
                         validated == null
                                 ? Fill::deliverNothing

@@ -7,12 +7,15 @@ import io.neurocache.edge.config.OriginCost;
 import io.neurocache.edge.config.OriginGroup;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.config.UrlMap;
+import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.rules.CacheKey;
+import io.neurocache.edge.rules.Conditional;
 import io.neurocache.edge.rules.ReusePolicy;
 import io.neurocache.edge.rules.StorePolicy;
 import io.neurocache.edge.upstream.ClientRequest;
+import io.neurocache.edge.upstream.FetchPath;
+import io.neurocache.edge.upstream.FetchPath.Hop;
 import io.neurocache.edge.upstream.FetchRequest;
 import io.neurocache.edge.upstream.UpstreamRequestBuilder;
 import java.time.Duration;
@@ -24,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param client the request, and what an upstream may learn of it
  * @param origins those that have the object; null if only peers can have it
  * @param routeIdentity that of its route; 0 for none
- * @param skipsPeers whether no peer is asked: one has sent the request, or their copies may be
- *     invalid
+ * @param firstHop the earliest one that the fill may make
  * @param storePolicy what may be stored and for how long it is fresh
  * @param reusePolicy when a stale response may replace an error
  * @param timeout the maximum time until the response begins, over all attempts
@@ -34,7 +36,7 @@ public record FillRequest(
         ClientRequest client,
         @Nullable OriginGroup origins,
         long routeIdentity,
-        boolean skipsPeers,
+        Hop firstHop,
         StorePolicy storePolicy,
         ReusePolicy reusePolicy,
         Duration timeout) {
@@ -46,7 +48,7 @@ public record FillRequest(
     /** Returns the same for the caches of peers only. */
     public FillRequest withoutOrigins() {
         return new FillRequest(
-                client, null, routeIdentity, skipsPeers, storePolicy, reusePolicy, timeout);
+                client, null, routeIdentity, firstHop, storePolicy, reusePolicy, timeout);
     }
 
     /** Returns whether what this edge had as of a log index may still be served on this route. */
@@ -84,27 +86,23 @@ public record FillRequest(
     }
 
     /**
-     * Returns the requests for the upstreams. Peers are asked only for objects that are not stored
-     * here at all, and by prefetches. They get no validators, because their 304 would lack the tags
-     * of their copy. The origin itself is asked to validate a stored response for a visitor, for
-     * responses that cannot be shared, and for objects that a peer requests from this edge.
+     * Returns the requests for the upstreams.
      *
-     * @param stored a response to validate, or null
-     * @param usesPeers whether peers may be asked although there is an origin
+     * @param validation of a stored response, or null
      */
     FetchRequest toFetch(
-            UpstreamRequestBuilder requests, @Nullable ResponseHead stored, boolean usesPeers) {
-        RequestHead toOrigin = requests.shared(client, stored);
-        boolean isWanted = stored == null || isPrefetch();
-        boolean mayAskPeers = isWanted && !skipsPeers && (usesPeers || origins == null);
+            UpstreamRequestBuilder requests, FetchPath path, @Nullable Validation validation) {
+        RequestHead whole = requests.shared(client);
+        RequestHead toPeers = path.isDirect() ? null : requests.toPeers(client, whole);
+        CopyVersion own = toPeers == null || validation == null ? null : validation.version();
         return new FetchRequest(
                 key(),
                 routeIdentity,
-                mayAskPeers
-                        ? requests.toPeers(
-                                client, stored == null ? toOrigin : requests.shared(client, null))
-                        : null,
-                toOrigin,
+                path,
+                toPeers == null || own == null ? toPeers : own.addTo(toPeers),
+                validation == null
+                        ? whole
+                        : Conditional.validationRequest(whole, validation.stored()),
                 origins,
                 caller());
     }

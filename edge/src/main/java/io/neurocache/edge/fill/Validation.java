@@ -3,6 +3,7 @@ package io.neurocache.edge.fill;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Route;
 import io.neurocache.edge.exchange.Outcome;
+import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
@@ -18,6 +19,7 @@ import io.neurocache.edge.rules.Storability;
 import io.neurocache.edge.rules.VaryKey;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.PurgeGuard;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.slab.Slab;
@@ -64,6 +66,15 @@ final class Validation implements AutoCloseable {
         return new ResponseHead(stale.head().status(), stale.head().fields());
     }
 
+    /** Returns what identifies its body for peers; null if it has no validator. */
+    @Nullable CopyVersion version() {
+        ResponseStore store = shared.store();
+        return CopyVersion.of(
+                stored(),
+                store.bodyLength(stale.handle()),
+                store.checksum(stale.handle(), stale.head()));
+    }
+
     /** Returns whether to serve it instead of a response with this status (RFC 5861 §4). */
     boolean canReplace(int status) {
         return StaleIfError.isFailure(status)
@@ -80,9 +91,25 @@ final class Validation implements AutoCloseable {
      * stored one and returns null: the object must be fetched again, without these validators.
      */
     @Nullable Validated notModified(ResponseHead notModified, ResponseTimes responseTimes) {
-        ResponseHead stored = stored();
         // The body is the old one, so its old tags still describe it.
         purgeGuard.setTags(TagHashes.of(notModified.fields(), purgeGuard.tags()));
+        return update(stored(), notModified, responseTimes);
+    }
+
+    /**
+     * Handles the 304 of a peer that has the same body. Its head and tags replace the stored ones,
+     * so the result is a copy like any other.
+     */
+    @Nullable Validated sameAsPeer(ResponseHead notModified, ResponseTimes responseTimes) {
+        purgeGuard.setTags(TagHashes.ofPeer(notModified.fields()));
+        return update(
+                new ResponseHead(stale.head().status(), notModified.fields()),
+                notModified,
+                responseTimes);
+    }
+
+    private @Nullable Validated update(
+            ResponseHead stored, ResponseHead notModified, ResponseTimes responseTimes) {
         Route route = request.client().route();
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(notModified.fields()))
@@ -95,7 +122,7 @@ final class Validation implements AutoCloseable {
                 request.head(), stored, notModified, responseTimes, request.storePolicy())) {
             case Freshening.Updated(ResponseHead updated, Freshness freshness) -> {
                 VaryKey vary = vary(updated);
-                if (vary(stored).names().containsAll(vary.names())) {
+                if (vary(stored()).names().containsAll(vary.names())) {
                     yield freshen(updated, freshness, vary);
                 }
                 // It depends on a field that does not select it, such as a new permission for
@@ -174,7 +201,7 @@ final class Validation implements AutoCloseable {
         slab().release(stale.handle());
     }
 
-    /** A stored response that the origin has confirmed. Holds a reference until it is closed. */
+    /** A stored response that an upstream has confirmed. Holds a reference until it is closed. */
     final class Validated implements AutoCloseable {
         private final long handle;
         private final byte[] meta;
@@ -224,7 +251,8 @@ final class Validation implements AutoCloseable {
                             : SelectedResponse.published(
                                     shared.store(), handle, head, meta, request);
             CacheStatus status =
-                    new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, sharing, "");
+                    new CacheStatus.Forwarded(
+                            CacheStatus.Reason.STALE, 304, sharing, source.detail());
 
             return new FillResult(response, status, Outcome.REVALIDATED, source, startNanos, null);
         }

@@ -18,10 +18,16 @@ import org.jspecify.annotations.Nullable;
  *     have applied them, too
  * @param routeIdentity that of its route; 0 for none. Responses of other routes are not accepted
  * @param isPage whether the path is one of a site, even if the node itself has such a path
+ * @param isForShield whether the receiver is asked as the owner in the shield zone
  * @param key proves that the request comes from an edge of the cluster
  */
 public record PeerRequestInfo(
-        int member, long lastPurgeIndex, long routeIdentity, boolean isPage, String key) {
+        int member,
+        long lastPurgeIndex,
+        long routeIdentity,
+        boolean isPage,
+        boolean isForShield,
+        String key) {
     /** The name of the field in requests and responses. */
     public static final String NAME = "NeuroCache-Peer";
 
@@ -41,6 +47,7 @@ public record PeerRequestInfo(
                 ordered,
                 routeIdentity,
                 StructuredDictionary.TRUE.equals(members.get("page")),
+                StructuredDictionary.TRUE.equals(members.get("shield")),
                 members.get("key") instanceof ByteSequenceItem(String base64) ? base64 : "");
     }
 
@@ -52,6 +59,11 @@ public record PeerRequestInfo(
     public String fieldValue() {
         String field =
                 "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + routeIdentity;
-        return field + (isPage ? ", page" : "") + ", key=:" + key + ":";
+        return field
+                + (isPage ? ", page" : "")
+                + (isForShield ? ", shield" : "")
+                + ", key=:"
+                + key
+                + ":";
     }
 }

@@ -29,6 +29,11 @@ public record PeerResponseInfo(
         return new PeerResponseInfo(member, NOW, true, false, OptionalInt.empty());
     }
 
+    /** Returns the field for this response when another edge passes it on. */
+    public PeerResponseInfo passedOnBy(int other) {
+        return new PeerResponseInfo(other, asOfIndex, isFetched, isUpload, checksum);
+    }
+
     /** Parses the field of a response; null if it is absent or not valid. */
     public static @Nullable PeerResponseInfo of(Fields response) {
         Map<String, StructuredDictionary.Item> members =

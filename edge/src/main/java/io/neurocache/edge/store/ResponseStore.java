@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,13 @@ public final class ResponseStore implements AutoCloseable {
         evictor.start(slab, policy.apply(new SlabWords(slab)));
         slab.addListener(evictor);
         return new ResponseStore(slab, evictor);
+    }
+
+    /** Limits the space of responses whose keys other edges own; see {@link Copies}. */
+    public void limitCopies(Predicate<String> isOwnedByPeer) {
+        Copies copies = new Copies(this, isOwnedByPeer);
+        slab.addKeyListener(copies);
+        evictor.copyInstead = copies::victim;
     }
 
     /** Returns the keys in the slab of the PUTs that were staged when it was opened. */
@@ -300,6 +309,7 @@ public final class ResponseStore implements AutoCloseable {
         private final EdgeCounters counters;
         private final List<byte[]> foundAside = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
+        private volatile IntUnaryOperator copyInstead = IntUnaryOperator.identity();
 
         @SuppressWarnings("NullAway.Init") // Set by start, before anything is written to the slab.
         private volatile EvictionPolicy policy;
@@ -376,6 +386,7 @@ public final class ResponseStore implements AutoCloseable {
         private int nextVictim(Slab slab, IntSupplier named) {
             while (true) {
                 int victim = named.getAsInt();
+                victim = victim == EvictionPolicy.NONE ? victim : copyInstead.applyAsInt(victim);
                 synchronized (spared) {
                     if (victim != EvictionPolicy.NONE
                             && !spared.isEmpty()

@@ -80,6 +80,10 @@ public final class DigestVerifier implements OriginListener {
     public void head(ResponseHead head, long bodyLength) {
         announced = ReprDigest.of(head.fields());
         remainingBytes = bodyLength;
+        if (head.status() == 304) {
+            // The checksum is that of the stored body.
+            peerMismatches = null;
+        }
         compared =
                 head.status() == 200
                         && method.equals("GET")

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the cache key
  * @param routeIdentity that of its route, so that edges can check whether their routes agree
+ * @param path the peers to ask
  * @param toPeers the request for peers: with the path and site that the client requested, without
  *     preconditions and ranges; null if no peer may be used
  * @param toOrigin the request for the origin
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record FetchRequest(
         String key,
         long routeIdentity,
+        FetchPath path,
         @Nullable RequestHead toPeers,
         RequestHead toOrigin,
         @Nullable OriginGroup origins,

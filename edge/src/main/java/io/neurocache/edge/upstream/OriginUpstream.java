@@ -14,6 +14,7 @@ record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream 
 
     @Override
     public OriginCall start(RequestHead request, OriginListener listener) {
+        call.request.path().asking(FetchPath.Hop.ORIGIN);
         call.selector.counters.originFetches.increment();
         RequestHead part =
                 UpstreamRequestBuilder.withRange(call.request.toOrigin(), request.fields());

@@ -8,6 +8,7 @@ import io.neurocache.edge.config.Route;
 import io.neurocache.edge.tls.KeyFingerprint;
 import io.neurocache.edge.tls.PeerKey;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -151,6 +152,15 @@ public record PeerSet(
                         isNear(peer)
                                 && score(name, peer.member(), peer.place()) > own
                                 && usable.test(peer));
+    }
+
+    /** Returns the weights of the members of this zone that are in service. */
+    Map<Integer, Long> zoneWeights() {
+        Map<Integer, Long> weights = new HashMap<>(Map.of(self, place.weight()));
+        others.stream()
+                .filter(this::isNear)
+                .forEach(peer -> weights.put(peer.member(), peer.place().weight()));
+        return weights;
     }
 
     /** Returns whether a peer is in the zone of this edge. */

@@ -29,6 +29,7 @@ final class PeerUpstream implements Upstream {
 
     private final UpstreamCall call;
     private final Peer peer;
+    private final FetchPath.Hop hop;
     private final RequestHead peerRequest;
     private final boolean mayFetch;
 
@@ -38,16 +39,20 @@ final class PeerUpstream implements Upstream {
     /** Whether the peer may have sent the request to the origin. */
     private boolean mayHaveFetched;
 
+    private boolean isOriginSlow;
+
     /**
      * Creates an upstream.
      *
      * @param peerRequest the request to send
      * @param mayFetch whether that request lets the peer ask the origin
      */
-    PeerUpstream(UpstreamCall call, Peer peer, RequestHead peerRequest, boolean mayFetch) {
+    PeerUpstream(
+            UpstreamCall call, FetchPath.Step step, RequestHead peerRequest, boolean mayFetch) {
         this.mayFetch = mayFetch;
         this.call = call;
-        this.peer = peer;
+        this.peer = step.peer();
+        this.hop = step.hop();
         this.peerRequest = peerRequest;
     }
 
@@ -58,6 +63,7 @@ final class PeerUpstream implements Upstream {
 
     @Override
     public OriginCall start(RequestHead request, OriginListener listener) {
+        call.request.path().asking(hop);
         call.selector.counters.peerCalls.increment();
         RequestHead part = UpstreamRequestBuilder.withRange(peerRequest, request.fields());
         Attempt attempt = new Attempt(listener);
@@ -70,10 +76,15 @@ final class PeerUpstream implements Upstream {
         return accepted != null;
     }
 
-    /** The origin gets a prefetch only once. */
+    @Override
+    public boolean isSkipped() {
+        return call.hasOriginFailed;
+    }
+
+    /** The origin gets a prefetch only once, and no further request if it is too slow. */
     @Override
     public boolean allowsNext() {
-        return !(mayFetch && mayHaveFetched && call.request.caller().isPrefetch());
+        return !isOriginSlow && !(mayFetch && mayHaveFetched && call.request.caller().isPrefetch());
     }
 
     /**
@@ -122,6 +133,19 @@ final class PeerUpstream implements Upstream {
             PeerResponseInfo info = PeerResponseInfo.of(head.fields());
             mayHaveFetched = info != null || head.status() == 502 || head.status() == 504;
 
+            if (mayFetch && info == null && mayHaveFetched) {
+                call.hasOriginFailed = true;
+                isOriginSlow = head.status() == 504;
+                if (isOriginSlow) {
+                    cancel();
+                    listener.failed(
+                            new OriginFailure(
+                                    OriginFailure.Kind.TIMEOUT,
+                                    name(),
+                                    "the origin did not respond to this peer"));
+                    return;
+                }
+            }
             boolean counts =
                     info != null
                             && info.member() == peer.member()
@@ -135,6 +159,7 @@ final class PeerUpstream implements Upstream {
             ResponseHead passed = new ResponseHead(head.status(), withoutPeerField(head.fields()));
             if (info.checksum().isPresent()
                     && head.status() != 206
+                    && head.status() != 304
                     && bodyLength >= 0
                     && bodyLength <= MAX_BUFFERED_BYTES
                     && call.selector.bufferBudget.reserve(bodyLength)) {

@@ -98,6 +98,9 @@ public final class ResumingCall extends ForwardingCall {
         RequestHead what = position > from() ? rest() : request;
         while (mayTryNext && sources.hasNext()) {
             Upstream source = sources.next();
+            if (source.isSkipped()) {
+                continue;
+            }
             try {
                 ask(source, what);
                 return;

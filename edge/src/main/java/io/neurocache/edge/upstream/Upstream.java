@@ -27,6 +27,11 @@ public interface Upstream {
         return true;
     }
 
+    /** Returns whether it is pointless to ask it, after what earlier upstreams have sent. */
+    default boolean isSkipped() {
+        return false;
+    }
+
     /** Returns whether the next upstream may be tried after this one has failed before its head. */
     default boolean allowsNext() {
         return true;

@@ -6,28 +6,20 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.rules.CacheKey;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A call for an object from any upstream.
  *
  * <pre>
- * LOCATING -- the catalog replied, or timed out --> ASKING
+ * LOCATING -- the catalog replied about uploads -> ASKING
  * ASKING   -- response, or all upstreams failed --> (reported to the listener)
  * any      -- cancel -----------------------------> OVER
  * </pre>
  */
 public final class UpstreamCall extends ForwardingCall {
-    /**
-     * Raft replies in about 30 µs. After this timeout a page is fetched without knowing its
-     * holders. Any other key may have an upload.
-     */
-    private static final long LOCATE_MILLIS = 50;
 
     final UpstreamSelector selector;
     final EventLoop loop;
@@ -35,7 +27,10 @@ public final class UpstreamCall extends ForwardingCall {
     private final DigestVerifier listener;
 
     private @Nullable PeerResponseInfo peerInfo;
-    private boolean isLocated;
+
+    /** Whether a peer has reported that the origin fails. No other peer is asked then. */
+    boolean hasOriginFailed;
+
     private boolean isForUpload;
 
     private boolean over;
@@ -69,21 +64,14 @@ public final class UpstreamCall extends ForwardingCall {
         listener.expectFromPeer(info.checksum(), selector.counters.peerMismatches);
     }
 
-    /** Looks up the object in the catalog, and continues with or without a result. */
+    /** Looks in the catalog for an upload, and continues. */
     void locate() {
-        Future<?> timer =
-                CacheKey.isPage(request.key())
-                        ? loop.schedule(() -> located(null), LOCATE_MILLIS, TimeUnit.MILLISECONDS)
-                        : loop.newPromise();
         selector.objects.locate(
                 List.of(request.key()),
                 found -> {
                     Known known = found.isEmpty() ? null : found.getFirst();
                     try {
-                        loop.execute(() -> {
-                            timer.cancel(false);
-                            located(known);
-                        });
+                        loop.execute(() -> located(known));
                     } catch (RejectedExecutionException closed) {
                         // The edge was closed, and all requests with it.
                         return;
@@ -92,13 +80,12 @@ public final class UpstreamCall extends ForwardingCall {
     }
 
     private void located(@Nullable Known known) {
-        if (!isLocated && !over) {
-            isLocated = true;
+        if (!over) {
             isForUpload = known != null && selector.isUpload(known);
             start(
                     known != null && isForUpload
                             ? selector.holdersOf(this, known)
-                            : selector.sources(this, known));
+                            : selector.sources(this));
         }
     }
 

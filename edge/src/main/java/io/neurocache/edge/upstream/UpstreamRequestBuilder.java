@@ -6,7 +6,6 @@ import io.neurocache.edge.config.UrlChange;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
@@ -14,11 +13,9 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UpstreamFields.Sender;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.rules.CompressionRules;
-import io.neurocache.edge.rules.Conditional;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the requests that upstreams see. Immutable.
@@ -60,10 +57,8 @@ public final class UpstreamRequestBuilder {
     /**
      * Builds a request for the whole object, whose response may be shared. Host, path and query of
      * a page come from its key, so that nothing else of the URL can change the response.
-     *
-     * @param stored a response to validate, or null
      */
-    public RequestHead shared(ClientRequest client, @Nullable ResponseHead stored) {
+    public RequestHead shared(ClientRequest client) {
         Fields shared = UpstreamFields.forSharedResponse(client.head().fields());
         Fields kept =
                 asInHttp3(UpstreamFields.forPassThrough(shared, changed(client), Sender.CLIENT));
@@ -77,9 +72,7 @@ public final class UpstreamRequestBuilder {
                                 CacheKey.target(key),
                                 Fields.EMPTY)
                         : new RequestHead("GET", "", "", client.target(), Fields.EMPTY);
-        RequestHead whole =
-                toOrigin(client, new RequestValues(ofKey, client.visitor(), Map.of()), kept);
-        return stored == null ? whole : Conditional.validationRequest(whole, stored);
+        return toOrigin(client, new RequestValues(ofKey, client.visitor(), Map.of()), kept);
     }
 
     /**
@@ -99,15 +92,11 @@ public final class UpstreamRequestBuilder {
      * The edge that calls the origin adds the cluster to CDN-Loop, so that it is there once.
      *
      * @param toOrigin the result of {@link #shared}
-     * @return null if the client named no site, or if peers could not check whether it may have the
-     *     object
      */
-    public @Nullable RequestHead toPeers(ClientRequest client, RequestHead toOrigin) {
+    public RequestHead toPeers(ClientRequest client, RequestHead toOrigin) {
         RequestHead request = client.head();
         Route route = client.route();
-        if (request.authority().isEmpty() || (route != null && route.access().isRestricted())) {
-            return null;
-        }
+
         Fields.Builder fields = toOrigin.fields().toBuilder().remove(LOOP);
         request.fields().all(LOOP).forEach(line -> fields.add(LOOP, line));
         if (route != null) {

@@ -13,39 +13,41 @@ import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.OriginGroup;
+import io.neurocache.edge.config.Route;
 import io.neurocache.edge.environment.EdgeClock;
 import io.neurocache.edge.environment.EdgeContext;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.rules.CacheKey;
 import io.neurocache.edge.tls.PeerKey;
+import io.neurocache.edge.upstream.FetchPath.Hop;
+import io.neurocache.edge.upstream.FetchPath.Step;
 import io.neurocache.edge.upstream.PeerSet.Peer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the upstreams of an object and requests it (docs/internals/decisions/0010). First come
- * the peers that have it, lowest recent latency first, which only respond from their caches. Then
- * comes the peer that fetches it for the whole cluster and stores it. The origin is last. If this
- * edge is the one that should fetch the object, it uses the origin directly. An upload comes only
- * from its holders.
+ * Selects the upstreams of an object and requests it: the peers of its {@link FetchPath}, and then
+ * the origin. An upload comes only from its holders.
  *
  * <p>Safe from any thread; each call belongs to its event loop.
  */
 public final class UpstreamSelector {
     /** More would only delay a miss. */
-    private static final int MAX_HOLDERS = 2;
+    private static final int MAX_PEERS_PER_HOP = 2;
 
-    private static final int MAX_FETCHERS = 2;
+    /** For how long after a change of the zone an owner asks the previous one first. */
+    private static final Duration HANDOVER = Duration.ofHours(1);
 
     private static final long MAX_HELD_BYTES = 8L << 20;
 
@@ -70,6 +72,9 @@ public final class UpstreamSelector {
 
     private volatile PeerKey ownKey = PeerKey.NONE;
 
+    /** When the members of this zone or their weights last changed. */
+    private volatile long zoneChangedNanos;
+
     public UpstreamSelector(EdgeContext context, OriginClient origins, PeerClient peers) {
         this.ownId = context.environment().random().nextInt();
         this.pseudonym = pseudonymOf(PeerSet.ALONE);
@@ -83,6 +88,9 @@ public final class UpstreamSelector {
 
     /** Replaces the set of peers. Connections to peers that left close by themselves. */
     public void replacePeers(PeerSet next) {
+        if (!next.zoneWeights().equals(peerSet.zoneWeights())) {
+            zoneChangedNanos = clock.nanoTime();
+        }
         pseudonym = pseudonymOf(next);
         peerSet = next;
         peers.retain(next.all().stream().map(Peer::address).toList());
@@ -139,15 +147,66 @@ public final class UpstreamSelector {
         return peerCount() > 0;
     }
 
+    /** Returns whether another edge of this zone is the owner of a key. */
+    public boolean isOwnedByPeer(String key) {
+        return hasPeers() && !peerSet.ahead(key, _ -> true).isEmpty();
+    }
+
+    /**
+     * Selects the peers to ask for an object. They are in this zone or in the shield zone, so a
+     * request never moves away from the origin.
+     *
+     * @param first the earliest hop that the fetch may make
+     * @param stored the response that this edge validates, or null
+     */
+    public FetchPath path(ClientRequest client, Hop first, @Nullable ResponseHead stored) {
+        PeerSet edges = peerSet;
+        Route route = client.route();
+        List<Step> steps = new ArrayList<>();
+        if (first == Hop.ORIGIN
+                || route == null
+                || client.head().authority().isEmpty()
+                || edges.others().isEmpty()) {
+            return new FetchPath(steps);
+        }
+        String key = client.key();
+        List<Peer> ahead = edges.ahead(key, this::isUsable);
+        if (first == Hop.OWNER) {
+            add(steps, ahead, Hop.OWNER);
+        }
+        if (steps.isEmpty()
+                && stored == null
+                && clock.nanoTime() - zoneChangedNanos < HANDOVER.toNanos()) {
+            // Without this edge, or with less of its weight, the next in rank would be the owner.
+            add(
+                    steps,
+                    edges.ranked(
+                            key,
+                            peer -> edges.isNear(peer) && isUsable(peer) && !ahead.contains(peer)),
+                    Hop.PREVIOUS_OWNER);
+        }
+        String shield = edges.shields().zoneOf(route);
+        if (first != Hop.PREVIOUS_OWNER && shield != null && !shield.equals(edges.place().zone())) {
+            add(
+                    steps,
+                    edges.ranked(key, peer -> peer.place().zone().equals(shield) && isUsable(peer)),
+                    Hop.SHIELD);
+        }
+        return new FetchPath(steps);
+    }
+
+    private static void add(List<Step> steps, List<Peer> ranked, Hop hop) {
+        ranked.stream().limit(MAX_PEERS_PER_HOP).forEach(peer -> steps.add(new Step(peer, hop)));
+    }
+
     /**
      * Requests an object. Must be called on {@code loop}, where the listener is called later, but
      * never before this method has returned.
      */
     public UpstreamCall fetch(EventLoop loop, FetchRequest fetchRequest, OriginListener listener) {
         UpstreamCall call = new UpstreamCall(this, loop, fetchRequest, listener);
-        if (CacheKey.isPage(fetchRequest.key())
-                && (fetchRequest.toPeers() == null || peerSet.others().isEmpty())) {
-            loop.execute(() -> call.start(sources(call, null)));
+        if (CacheKey.isPage(fetchRequest.key())) {
+            loop.execute(() -> call.start(sources(call)));
         } else {
             call.locate();
         }
@@ -177,7 +236,8 @@ public final class UpstreamSelector {
 
     private RequestHead request(String key, UploadStep step) {
         PeerRequestInfo info =
-                new PeerRequestInfo(self(), cluster.lastPurgeIndex(), 0, false, ownKey.text());
+                new PeerRequestInfo(
+                        self(), cluster.lastPurgeIndex(), 0, false, false, ownKey.text());
         Fields fields =
                 Fields.of(PeerRequestInfo.NAME, info.fieldValue() + ", " + step.fieldValue());
         return new RequestHead("GET", "https", "", "/cache/" + key, fields);
@@ -191,49 +251,39 @@ public final class UpstreamSelector {
     /** Returns the peers that hold an upload, lowest recent latency first. */
     List<Upstream> holdersOf(UpstreamCall call, Known upload) {
         RequestHead request = request(upload.key(), new UploadStep(UploadStep.Kind.READ, 0, 0));
-        return holders(peerSet.all(), upload)
-                .<Upstream>map(peer -> new PeerUpstream(call, peer, request, false))
+        Map<PeerAddress, Peer> holders = new LinkedHashMap<>();
+        for (Peer peer : peerSet.all()) {
+            if (upload.holders().contains(peer.member()) && isUsable(peer)) {
+                holders.put(peer.address(), peer);
+            }
+        }
+        return peers.order(holders.keySet()).stream()
+                .map(holders::get)
+                .<Upstream>map(peer ->
+                        new PeerUpstream(call, new Step(peer, Hop.PREVIOUS_OWNER), request, false))
                 .toList();
     }
 
-    /**
-     * Returns the upstreams in the order to try them.
-     *
-     * @param known which peers have the object; null if unknown
-     */
-    List<Upstream> sources(UpstreamCall call, @Nullable Known known) {
-        FetchRequest fetchRequest = call.request;
-        List<Upstream> sources = new ArrayList<>(4);
-        RequestHead toPeers = fetchRequest.toPeers();
-        OriginGroup group = fetchRequest.origins();
+    /** Returns the upstreams in the order to try them. Without an origin, no peer fetches. */
+    List<Upstream> sources(UpstreamCall call) {
+        FetchRequest fetch = call.request;
+        List<Upstream> sources = new ArrayList<>();
+        RequestHead toPeers = fetch.toPeers();
+        OriginGroup group = fetch.origins();
         if (toPeers != null) {
-            PeerSet edges = peerSet;
-            List<Peer> fetchers =
-                    group == null ? List.of() : edges.ahead(fetchRequest.key(), this::isUsable);
-            Map<Peer, Boolean> candidates = new LinkedHashMap<>();
-            for (Peer holder :
-                    known == null
-                            ? List.<Peer>of()
-                            : holders(edges.others(), known).limit(MAX_HOLDERS).toList()) {
-                candidates.put(holder, !fetchers.isEmpty() && fetchers.getFirst().equals(holder));
+            for (Step step : fetch.path().steps()) {
+                PeerRequestInfo info =
+                        new PeerRequestInfo(
+                                self(),
+                                cluster.lastPurgeIndex(),
+                                fetch.routeIdentity(),
+                                CacheKey.isPage(fetch.key()),
+                                step.hop() == Hop.SHIELD,
+                                ownKey.text());
+                boolean mayFetch = group != null && step.hop() != Hop.PREVIOUS_OWNER;
+                RequestHead request = UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch);
+                sources.add(new PeerUpstream(call, step, request, mayFetch));
             }
-            fetchers.stream()
-                    .limit(MAX_FETCHERS)
-                    .forEach(peer -> candidates.putIfAbsent(peer, true));
-            PeerRequestInfo info =
-                    new PeerRequestInfo(
-                            edges.self(),
-                            cluster.lastPurgeIndex(),
-                            fetchRequest.routeIdentity(),
-                            CacheKey.isPage(fetchRequest.key()),
-                            ownKey.text());
-            candidates.forEach((peer, mayFetch) ->
-                    sources.add(
-                            new PeerUpstream(
-                                    call,
-                                    peer,
-                                    UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch),
-                                    mayFetch)));
         }
         if (group != null) {
             sources.add(new OriginUpstream(call, group));
@@ -243,16 +293,6 @@ public final class UpstreamSelector {
 
     private boolean isUsable(Peer peer) {
         return !peers.isBackingOff(peer.address());
-    }
-
-    private Stream<Peer> holders(List<Peer> edges, Known known) {
-        Map<PeerAddress, Peer> byAddress = new LinkedHashMap<>();
-        for (Peer peer : edges) {
-            if (known.holders().contains(peer.member()) && isUsable(peer)) {
-                byAddress.put(peer.address(), peer);
-            }
-        }
-        return peers.order(byAddress.keySet()).stream().map(byAddress::get);
     }
 
     public OriginClient origins() {

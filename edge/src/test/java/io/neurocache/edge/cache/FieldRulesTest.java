@@ -149,8 +149,7 @@ class FieldRulesTest {
         UpstreamRequestBuilder requests = new UpstreamRequestBuilder(() -> "cluster");
 
         Fields sent =
-                Objects.requireNonNull(requests.toPeers(client, requests.shared(client, null)))
-                        .fields();
+                Objects.requireNonNull(requests.toPeers(client, requests.shared(client))).fields();
         assertEquals(List.of("own"), sent.all("X-A"));
         assertEquals(List.of(), sent.all("X-B"));
     }

@@ -1,12 +1,10 @@
 package io.neurocache.edge.cache;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.address.AddressRange;
-import io.neurocache.edge.coherence.ObjectCatalog;
 import io.neurocache.edge.coherence.Purge;
 import io.neurocache.edge.coherence.TagHashes;
 import io.neurocache.edge.config.Limits;
@@ -14,7 +12,6 @@ import io.neurocache.edge.config.Routes;
 import io.neurocache.edge.config.Rule;
 import io.neurocache.edge.exchange.Outcome;
 import io.neurocache.edge.glob.Glob;
-import io.neurocache.edge.http.BodyDigest;
 import io.neurocache.edge.insight.CacheRefresher;
 import io.neurocache.edge.insight.EdgeCounters;
 import io.neurocache.edge.testing.Await;
@@ -29,7 +26,6 @@ import io.neurocache.edge.upstream.PeerSet;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,12 +107,6 @@ class PeersIT {
                         "Content-Length: " + body.length(),
                         "",
                         body));
-    }
-
-    private static ObjectCatalog.Content content(String body) {
-        BodyDigest digest = new BodyDigest();
-        digest.update(ByteBuffer.wrap(body.getBytes(ISO_8859_1)));
-        return new ObjectCatalog.Content(body.length(), digest.finish(), 1_900_000_000);
     }
 
     /** Returns the edge that fetches a key for the whole cluster. */
@@ -255,18 +245,19 @@ class PeersIT {
     }
 
     @Test
-    void anObjectIsFetchedFromAPeerThatHoldsIt() throws Exception {
-        int fetcher = fetcher("site/a");
-        int holder = other(fetcher);
-        edge(fetcher).get("/cache/site/a");
-        edge(holder).get("/cache/site/a");
-        edge(fetcher).edge().apply(11, Purges.key("site/a"));
-        directory.holds(holder, "site/a", content("v1"));
+    void aNewOwnerAsksThePreviousOne() throws Exception {
+        int owner = fetcher("site/a");
+        int previous = other(owner);
+        edge(previous).edge().replacePeers(inCluster(previous, List.of()));
+        edge(previous).get("/cache/site/a");
+        edge(previous).edge().replacePeers(inCluster(previous, peers));
         page.set("v2");
-        HttpResponse<String> answer = edge(other(fetcher, holder)).get("/cache/site/a");
+
+        HttpResponse<String> answer = edge(other(owner, previous)).get("/cache/site/a");
+
         assertEquals("v1", answer.body());
         assertTrue(
-                EdgeRig.status(answer).endsWith("; detail=peer-" + holder),
+                EdgeRig.status(answer).endsWith("; detail=peer-" + owner),
                 "the source of the response");
         assertEquals(1, origin.requests().size());
     }
@@ -605,7 +596,7 @@ class PeersIT {
         Await.until(
                 () -> holder.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
                 () -> "not stored");
-        directory.holds(fetcher(key), key, content("v1"));
+
         empty.edge().refresher().copyFromPeers(List.of("no route", "site/unknown", key));
         Await.until(
                 () -> empty.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,

@@ -18,10 +18,11 @@ class PeerFieldsTest {
 
     @Test
     void requestFieldsSurviveARoundTrip() {
-        PeerRequestInfo info = new PeerRequestInfo(2, 17, 5, false, "");
-        PeerRequestInfo forPage = new PeerRequestInfo(2, 17, 5, true, "a2V5");
+        PeerRequestInfo info = new PeerRequestInfo(2, 17, 5, false, false, "");
+        PeerRequestInfo forPage = new PeerRequestInfo(2, 17, 5, true, true, "a2V5");
         assertEquals("member=2, ordered=17, origins=5, key=::", info.fieldValue());
-        assertEquals("member=2, ordered=17, origins=5, page, key=:a2V5:", forPage.fieldValue());
+        assertEquals(
+                "member=2, ordered=17, origins=5, page, shield, key=:a2V5:", forPage.fieldValue());
         assertEquals(info, PeerRequestInfo.of(field(info.fieldValue())));
         assertEquals(forPage, PeerRequestInfo.of(field(forPage.fieldValue())));
         assertNull(PeerRequestInfo.of(Fields.EMPTY));

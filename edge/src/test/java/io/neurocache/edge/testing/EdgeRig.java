@@ -213,7 +213,7 @@ public final class EdgeRig implements AutoCloseable {
         edge.replacePeers(new PeerSet(1, List.of(), Set.of(key.fingerprint()), 0, List.of()));
         return PeerRequestInfo.NAME
                 + ": "
-                + new PeerRequestInfo(2, 0, routeIdentity, true, key.text()).fieldValue();
+                + new PeerRequestInfo(2, 0, routeIdentity, true, false, key.text()).fieldValue();
     }
 
     public Edge edge() {

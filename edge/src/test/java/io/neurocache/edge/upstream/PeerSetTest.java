@@ -9,6 +9,7 @@ import io.neurocache.edge.upstream.PeerSet.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PeerSetTest {
@@ -53,6 +54,29 @@ class PeerSetTest {
             int with = fetcher("k" + i, 1, 2, 3, 4);
             int without = fetcher("k" + i, 1, 2, 3);
             assertTrue(with == 4 || with == without, "k" + i);
+        }
+    }
+
+    @Test
+    void eachZoneHasAnOwnerInProportionToTheWeights() {
+        List<Peer> edges = new ArrayList<>();
+        for (Peer each : edges(1, 2, 3, 4)) {
+            int member = each.member();
+            edges.add(
+                    new Peer(
+                            member,
+                            each.address(),
+                            new PeerSet.Place(member < 4 ? "fra" : "syd", member == 3 ? 8 : 1)));
+        }
+        int[] percent = {10, 10, 80, 100};
+
+        for (int member = 1; member <= 4; member++) {
+            PeerSet view = new PeerSet(member, edges);
+            long owned =
+                    IntStream.range(0, KEYS)
+                            .filter(i -> view.ahead("k" + i, _ -> true).isEmpty())
+                            .count();
+            assertEquals(percent[member - 1], 100.0 * owned / KEYS, 1.5);
         }
     }
 

@@ -1,0 +1,46 @@
+package io.neurocache.edge.http;
+
+import io.neurocache.edge.http.StructuredDictionary.StringItem;
+import java.util.HexFormat;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the body of a stored response between edges: {@code NeuroCache-Peer: has="…"}. A peer
+ * with the same one responds with 304 and its whole head. Validators alone would not do, because an
+ * origin may keep them for a new body.
+ */
+public record CopyVersion(String text) {
+    /**
+     * Returns the version of a response; null if it has no validator.
+     *
+     * @param checksum the CRC-32C of its body
+     */
+    public static @Nullable CopyVersion of(ResponseHead head, long length, int checksum) {
+        String tag = head.fields().first("ETag");
+        String modified = head.fields().first("Last-Modified");
+        long hashes =
+                (long) checksum << Integer.SIZE
+                        | Integer.toUnsignedLong(Objects.hash(tag, modified));
+        return tag == null && modified == null
+                ? null
+                : new CopyVersion(
+                        head.status() + "-" + length + "-" + HexFormat.of().toHexDigits(hashes));
+    }
+
+    /** Returns the version that the sender of a request has; null if it names none. */
+    public static @Nullable CopyVersion of(Fields request) {
+        return StructuredDictionary.of(request, PeerRequestInfo.NAME).get("has")
+                        instanceof StringItem(String text)
+                ? new CopyVersion(text)
+                : null;
+    }
+
+    /** Returns a request to a peer that names this version. */
+    public RequestHead addTo(RequestHead request) {
+        return request.withFields(
+                request.fields().toBuilder()
+                        .add(PeerRequestInfo.NAME, "has=\"" + text + "\"")
+                        .build());
+    }
+}
